@@ -143,6 +143,7 @@ std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before
   rest.accounts = before.accounts;
   rest.image_sources = before.image_sources;
   rest.endpoint = before.endpoint;
+  rest.disk.encryption.recovery_keys = before.disk.encryption.recovery_keys;
   rest.firewall.clients = before.firewall.clients;
   rest.firewall.blocked = before.firewall.blocked;
   // The pin matters only to an installation that has yet to begin.
@@ -156,6 +157,7 @@ std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before
   if (rest != before) return std::nullopt;
 
   std::set<std::string> reconcilers;
+  if (before.disk != after.disk) reconcilers.insert(protocol::reconciler::kEncryption);
   if (before.tls != after.tls) reconcilers.insert(protocol::reconciler::kCertificates);
   if (before.engine != after.engine)
     reconcilers.insert({protocol::reconciler::kEngine, protocol::reconciler::kImages});

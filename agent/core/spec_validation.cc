@@ -59,6 +59,15 @@ void check_host_fields(const protocol::NodeSpec& spec, FieldChecker& check) {
     check.require("disk.layout", spec.disk.layout == protocol::Layout::Lvm);
   check.require("disk.docker_path", is_directory(spec.disk.docker_path));
   check.require("disk.mysql_path", is_directory(spec.disk.mysql_path));
+  const protocol::EncryptionSpec& encryption = spec.disk.encryption;
+  if (encryption.mode != protocol::Encryption::None)
+    check.require("disk.layout", spec.disk.layout != protocol::Layout::Plain);
+  for (const auto& [url, thumbprint] : encryption.tang) {
+    check.require("disk.encryption.tang",
+                  protocol::is_tang_url(url) && protocol::is_tang_thumbprint(thumbprint));
+  }
+  for (const protocol::RecoveryKey& key : encryption.recovery_keys)
+    check("disk.encryption.recovery_keys", is_name, key.passphrase.reveal());
   check("motd", is_line, spec.motd);
   check("resolv.search", is_line, spec.resolv.search);
   check("resolv.upstream", is_address, spec.resolv.upstream);

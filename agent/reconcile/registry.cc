@@ -34,11 +34,13 @@
 #include "agent/reconcilers/proxy/reconciler.h"
 #include "agent/reconcilers/shared/disk_claim.h"
 #include "agent/reconcilers/storage/driver/reconciler.h"
+#include "agent/reconcilers/storage/encryption/reconciler.h"
 #include "agent/reconcilers/storage/filesystem/reconciler.h"
 #include "agent/reconcilers/storage/growth/reconciler.h"
 #include "agent/reconcilers/storage/lvm/reconciler.h"
 #include "agent/reconcilers/storage/mount/reconciler.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
+#include "agent/reconcilers/storage/wipe/reconciler.h"
 
 namespace skep::agent {
 namespace {
@@ -62,7 +64,9 @@ Reconcilers bring_up_reconcilers(const Context& context) {
                                              users::UsersReconciler,                //
                                              time::TimeReconciler,                  //
                                              packages::PackagesReconciler,          //
+                                             wipe::WipeReconciler,                  //
                                              partition::PartitionReconciler,        //
+                                             encryption::EncryptionReconciler,      //
                                              lvm::LvmReconciler,                    //
                                              filesystem::FilesystemReconciler,      //
                                              mount::MountReconciler,                //
@@ -105,8 +109,8 @@ std::unique_ptr<Reconciler> make_erasure_reconciler(const Context& context) {
 /// Returns the reconcilers that have something to remove, in reverse order.
 ///
 /// Removing containers needs a running Docker, so its prerequisites come first: the package, which
-/// may have been uninstalled, and the mounts, which may be missing after a reboot. A wipe or an
-/// erasure needs the mounts even if an earlier teardown has removed everything else.
+/// may have been uninstalled, and the mounts, which may be missing or locked after a reboot. A wipe
+/// or an erasure needs the mounts even if an earlier teardown has removed everything else.
 Reconcilers teardown_reconcilers(const Context& context) {
   const TeardownMarker docker_config{engine::Paths{}.drop_in};
   const TeardownMarker volumes{kClaimPath, was_mounted};
@@ -120,9 +124,11 @@ Reconcilers teardown_reconcilers(const Context& context) {
   Reconcilers reconcilers;
   reconcilers.push_back(guarded(std::make_unique<packages::PackagesReconciler>(context),
                                 docker_config, TeardownReconciler::Needs::Nothing));
-  reconcilers.push_back(guarded(std::make_unique<mount::MountReconciler>(context),
-                                wipes || erases ? volumes : docker_config,
-                                TeardownReconciler::Needs::Nothing));
+  for (auto& step :
+       make_reconcilers<encryption::EncryptionReconciler, mount::MountReconciler>(context)) {
+    reconcilers.push_back(guarded(std::move(step), wipes || erases ? volumes : docker_config,
+                                  TeardownReconciler::Needs::Nothing));
+  }
   reconcilers.push_back(std::make_unique<backup_service::BackupReconciler>(context));
   const SwarmBackend& backend = swarm_backend(context.spec);
   Reconcilers containers = make_reconcilers<consul::ConsulReconciler>(context);

@@ -9,6 +9,7 @@
 #include "agent/tasks/checksums/checksum_tables.h"
 #include "agent/tasks/discard_data.h"
 #include "agent/tasks/drain.h"
+#include "agent/tasks/encryption_tasks.h"
 #include "agent/tasks/host_tasks.h"
 #include "agent/tasks/repair/repair_table.h"
 #include "agent/tasks/set_data_aside.h"
@@ -38,6 +39,10 @@ std::unique_ptr<Task> make_task(const Context& context) {
       return std::make_unique<UpgradeTablesTask>();
     case TaskKind::DiscardData:
       return std::make_unique<DiscardDataTask>(*context.spec.task);
+    case TaskKind::TryEncryption:
+      return std::make_unique<TryEncryptionTask>(context);
+    case TaskKind::WipeDisk:
+      return std::make_unique<WipeDiskTask>();
     case TaskKind::SetDataAside:
       return std::make_unique<SetDataAsideTask>();
     case TaskKind::BackupJob:

@@ -31,8 +31,9 @@ constexpr std::array kAgentPaths{"/opt/skep/build-id",
                                  "/run/skep"};
 
 /// The entries of /var/lib/skep with which `skep up` starts safely on the kept data.
-constexpr std::array kKeptWithData{"disk-claim.json",        "state.json", "consul",
-                                   "consul.quorum-recovery", "pulling",    "pulling-for-task"};
+constexpr std::array kKeptWithData{
+    "disk-claim.json",        "disk-keys", "state.json",      "consul",
+    "consul.quorum-recovery", "pulling",   "pulling-for-task"};
 
 void remove_state(Host& host) {
   const bool keeps_data = host.exists(kClaimPath);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "agent/reconcilers/shared/luks.h"
 #include "agent/reconcilers/shared/marked_block.h"
 #include "agent/reconcilers/storage/mount/decide.h"
 #include "agent/uninstall/steps.h"
@@ -33,9 +34,10 @@ bool holds_only_our_data(Host& host, const Claim& claim, const Disk& disk) {
                            ? disk
                            : host.observe<DiskProbeResult>(ProbeDisk{disk.partitions[0]}).disk;
   const PlannedVolume volume = planned_volumes(claim, disk.device).front();
+  if (claim.encrypted && luks::has_header(claim, content)) return true;
   const bool unfinished = claim.step(volume.step) != Progress::Done;
   if (std::ranges::all_of(content.signatures, &Signature::partition_table))
-    return unfinished || claim.step(kEraseStep) != Progress::None;
+    return unfinished || claim.unwiped || claim.step(kEraseStep) != Progress::None;
   if (!lvm) return std::ranges::count(content.signatures, volume.uuid, &Signature::uuid) > 0;
   const auto group = host.try_run({"pvs", "--noheadings", "-o", "vg_name,vg_tags", content.device});
   return group && ((unfinished && is_blank(*group)) || contains(*group, group_tag(claim)));
@@ -104,15 +106,16 @@ void release_volumes(Host& host, const Claim& claim, const protocol::DiskSpec& s
 protocol::UninstallReport keep_disk(Host& host, const Claim& claim) {
   // The host may get a Docker of its own, which a later `skep up` must not take for Skep's.
   if (Claim released = claim; released.steps.erase(kMountStep) > 0) {
-    host.change("record that the volumes are no longer mounted",
-                ReplaceFile{.path = kClaimPath, .text = encode_claim(released), .mode = 0600});
+    host.change("record that the volumes are no longer mounted", write_claim(released));
   }
   const auto disk = find_disk(host, claim);
   if (!disk) return {.kept_disk = "the missing disk " + disk_identifier(claim)};
   if (claim.step(kEraseStep) != Progress::None)
     return {.kept_disk = disk->device + ", but an interrupted --wipe-data may have destroyed it"};
   const PlannedVolume volume = planned_volumes(claim, disk->device).back();
-  return {.kept_disk = disk->device,
+  const std::string locked =
+      ", which is encrypted. After a reboot, its recovery passphrase unlocks it";
+  return {.kept_disk = disk->device + (claim.encrypted ? locked : ""),
           .mount_command = "mount -o ro " + volume.device + " /mnt",
           .data_path = claim.layout == Layout::Lvm ? "/mnt/data" : "/mnt/mysql/data"};
 }
@@ -121,6 +124,7 @@ protocol::UninstallReport erase_disk(Host& host, const Claim& claim) {
   // This fails for a mounted volume, which then keeps the disk in use.
   if (claim.layout == Layout::Lvm)
     host.try_run({"vgchange", "--activate", "n", "@" + group_tag(claim)});
+  if (claim.encrypted) host.try_run({"cryptsetup", "close", kCryptName});
   const auto disk = find_disk(host, claim);
   if (!disk) {
     host.fail(refuse_erasure(Reason::ClaimedDiskMissing, "it is not attached",

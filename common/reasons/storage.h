@@ -39,6 +39,18 @@ REASON(ThinPoolLost)  // The thin pool with Docker's images is gone or cannot be
 REASON(ThinPoolExhausted)  // The thin pool is too full for Docker to create a container.
 REASON(DiskGrowthFailed)  // The volumes could not be extended over an enlarged disk.
 REASON(VolumeNotMounted)  // Docker's volume is not mounted.
+REASON(DiskNotEncrypted)  // skep.yaml asks for encryption, but this disk predates that.
+REASON(EncryptionUnsupported)  // The kernel has no device-mapper, which encryption needs.
+REASON(AwaitingDiskPassphrase)  // A new encrypted disk needs the coordinator's recovery passphrase.
+REASON(DiskLocked)  // The encrypted data disk cannot be unlocked.
+REASON(DiskCannotUnlock)  // The data disk would stay locked after a reboot.
+REASON(TangUnreachable)  // A Tang server does not offer the configured key.
+REASON(DiskKeysOutdated)  // A key could not be added to the encrypted data disk.
+REASON(EncryptionHeaderLost)  // The LUKS header that Skep created is gone or unreadable.
+REASON(SwapNotEncrypted)  // The data disk is encrypted, but the host's swap space is not.
+REASON(CannotEncryptDisk)  // `skep disk encrypt` would lose data, or could not finish.
+REASON(AwaitingReboot)  // A disk that is to be wiped is still mounted.
+REASON(DiskWipeFailed)  // The unencrypted data could not be overwritten.
 // clang-format on
 
 }  // namespace skep::Reason::inline storage_codes

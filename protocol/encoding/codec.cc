@@ -299,7 +299,8 @@ bool is_refusal(std::string_view bytes) {
          read_value(in, parts[1], kind) && kind == Message(Refusal{}).index() + 1;
 }
 
-std::string encode(const NodeSpec& spec) {
+std::string encode(NodeSpec spec) {
+  spec.disk.encryption.forget_passphrases();
   Writer out;
   out.array(2);
   out.unsigned_integer(kStateFormat);

@@ -30,8 +30,8 @@ Result<Envelope> decode(std::string_view bytes);
 bool is_refusal(std::string_view bytes);
 
 /// The format of a spec file on a node: [kStateFormat, spec]. Decoding fails with Code::Invalid;
-/// for any other format, the reason is NodeStateUnsupported.
-std::string encode(const NodeSpec& spec);
+/// for any other format, the reason is NodeStateUnsupported. The file has no recovery passphrase.
+std::string encode(NodeSpec spec);
 Result<NodeSpec> decode_node_spec(std::string_view bytes);
 
 }  // namespace skep::protocol

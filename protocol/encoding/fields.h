@@ -113,6 +113,7 @@ void fields(M& m, F&& f) {
   f("serial", m.serial);
   f("layout", m.layout);
   f("device", m.device);
+  f("encrypted", m.encrypted);
 }
 
 template <Is<SigningRequest> M, typename F>
@@ -667,6 +668,19 @@ void fields(M& m, F&& f) {
   f("no_proxy", m.no_proxy);
 }
 
+template <Is<RecoveryKey> M, typename F>
+void fields(M& m, F&& f) {
+  f("id", m.id);
+  f("passphrase", m.passphrase);
+}
+
+template <Is<EncryptionSpec> M, typename F>
+void fields(M& m, F&& f) {
+  f("mode", m.mode);
+  f("tang", m.tang);
+  f("recovery_keys", m.recovery_keys);
+}
+
 template <Is<DiskSpec> M, typename F>
 void fields(M& m, F&& f) {
   f("device", m.device);
@@ -681,6 +695,7 @@ void fields(M& m, F&& f) {
   f("autodefrag", m.autodefrag);
   f("storage_driver", m.storage_driver);
   f("erase_random", m.erase_random);
+  f("encryption", m.encryption);
 }
 
 template <Is<ResolvSpec> M, typename F>

@@ -37,6 +37,7 @@ struct PartitionFindings {
   std::string serial;  // The bus address if the disk has no serial number.
   std::optional<Layout> layout;
   std::string device;  // Empty if the disk is missing.
+  bool encrypted = false;
   bool operator==(const PartitionFindings&) const = default;
 };
 

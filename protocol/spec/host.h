@@ -9,6 +9,7 @@
 
 #include "common/units.h"
 #include "protocol/encoding/enum_names.h"
+#include "protocol/spec/encryption.h"
 
 namespace skep::protocol {
 
@@ -54,6 +55,7 @@ struct DiskSpec {
   StorageDriver storage_driver = StorageDriver::Automatic;
   /// A new disk counts as empty if it holds only random bytes, as a new encrypted volume does.
   bool erase_random = false;
+  EncryptionSpec encryption{};  // It requires Layout::Lvm, which Automatic then selects.
   bool operator==(const DiskSpec&) const = default;
 };
 

@@ -36,13 +36,16 @@ enum class TaskKind : std::uint8_t {
   RepairTable,       // Runs the phase of a table's repair that TaskSpec::repair describes.
   AlterTable,        // Runs the phase of a schema change that TaskSpec::alter describes.
   DiscardData,       // Deletes TaskSpec::copy, or else the data directory of the stopped member.
+  TryEncryption,     // Checks that the node could encrypt its data disk, and unlock it.
+  WipeDisk,          // Gives up everything on the data disk, so that it is formatted encrypted.
 };
 
 constexpr auto enum_names(TaskKind) {
   return std::to_array<std::string_view>(
       {"drain", "update_packages", "reboot", "validate_settings", "apply_settings", "check_upgrade",
        "upgrade_tables", "set_data_aside", "apply_accounts", "run_init_scripts", "backup_job",
-       "checksum_tables", "repair_table", "alter_table", "discard_data"});
+       "checksum_tables", "repair_table", "alter_table", "discard_data", "try_encryption",
+       "wipe_disk"});
 }
 
 struct TaskSpec {

@@ -57,6 +57,7 @@ bool FakeDisks::is_mutating(const RunTool& tool) {
 std::optional<ToolResult> FakeDisks::run(const RunTool& tool, bool interrupted) {
   const auto& argv = tool.argv;
   const std::string_view name = argv[0];
+  if (auto result = run_luks_tool(tool, interrupted)) return result;
   if (auto result = resize(tool)) return result;
   if (auto result = manage_pool(argv)) return result;
   if (name == "sfdisk" && argv[1] == "--version") {
@@ -69,6 +70,7 @@ std::optional<ToolResult> FakeDisks::run(const RunTool& tool, bool interrupted) 
     return ToolResult{};
   }
   if (name == "wipefs") return wipe(argv);
+  if (name == "blkdiscard" && contains(argv, "--offset") && !interrupted) return zero_range(argv);
   if (name == "blkdiscard") return interrupted ? ToolResult{} : discard(argv.back());
   if (name == "pvs" || name == "vgs" || name == "lvs") return report(argv[0]);
   if (name == "pvcreate" || name == "vgcreate" || name == "lvcreate" || name == "vgchange") {
@@ -93,6 +95,7 @@ FakeContent* FakeDisks::content(const std::string& device) {
 
 bool FakeDisks::is_hidden(const std::string& device) const {
   if (!parts.contains(device)) return false;
+  if (device == kCryptDevice) return !luks || !luks->open;
   if (device.find('/', 5) != std::string::npos) return lsblk_type(device).status != 0;
   return std::none_of(disks.begin(), disks.end(), [&](const auto& disk) {
     const auto& nodes = disk.second.partitions;
@@ -102,6 +105,7 @@ bool FakeDisks::is_hidden(const std::string& device) const {
 
 bool FakeDisks::is_busy(const std::string& device) const {
   if (files_.mounted_from(mount_source(device))) return true;
+  if (luks && luks->open && luks->device == device) return true;
   const auto disk = disks.find(device);
   if (disk != disks.end()) {
     const auto& nodes = disk->second.partitions;
@@ -118,6 +122,7 @@ bool FakeDisks::is_busy(const std::string& device) const {
 }
 
 void FakeDisks::count_write(const std::string& device) {
+  if (device == kCryptDevice) return count_write(luks->device);
   for (const auto& [name, group] : groups) {
     if (device.starts_with("/dev/" + name + "/")) return count_write(group.device);
   }
@@ -221,6 +226,19 @@ ToolResult FakeDisks::discard(const std::string& device) {
   return {};
 }
 
+/// A disk keeps its contents until its start is overwritten.
+ToolResult FakeDisks::zero_range(const std::vector<std::string>& argv) {
+  const std::string& device = argv.back();
+  if (content(device) == nullptr || is_busy(device)) return tool_failure(device + " is busy");
+  const auto start = *parse_integer<std::uint64_t>(option_value(argv, "--offset"));
+  const auto end = start + *parse_integer<std::uint64_t>(option_value(argv, "--length"));
+  if (end >= std::min(zeroed_from, content(device)->size.count))
+    zeroed_from = std::min(zeroed_from, start);
+  if (start > 0) return {};
+  for (const char* volume : {"docker", "mysql", "pool"}) erase(std::string("/dev/skep/") + volume);
+  return discard(device);
+}
+
 void FakeDisks::erase(const std::string& part) {
   (void)files_.erase_file_system(parts[part].uuid);
   parts.erase(part);
@@ -295,7 +313,8 @@ ToolResult FakeDisks::make_physical(const std::vector<std::string>& argv, bool i
 
 ToolResult FakeDisks::activate(const std::vector<std::string>& argv) {
   const auto group = groups.find(argv.back());
-  if (group == groups.end()) return tool_failure("Volume group not found", 5);
+  if (group == groups.end() || is_hidden(group->second.device))
+    return tool_failure("Volume group not found", 5);
   if (option_value(argv, "--activate") == "y") {
     active.insert(group->first);
     return {};
@@ -486,8 +505,11 @@ void FakeDisks::power_cut() {
   }
   pending_nodes_.clear();
   active.clear();
+  if (luks) luks->open = false;
   if (!activates_at_boot) return;
-  for (const auto& [name, group] : groups) active.insert(name);
+  for (const auto& [name, group] : groups) {
+    if (group.device != kCryptDevice) active.insert(name);
+  }
 }
 
 std::string FakeDisks::durable_state() const {
@@ -502,6 +524,7 @@ std::string FakeDisks::durable_state() const {
     out += disk.table;
   }
   for (const auto& [device, data] : parts) add(device, data);
+  if (luks) out += plural(luks->slots.size(), "key slot") + "\n";
   for (const auto& [name, group] : groups) {
     out += "group " + name + " on " + group.device;
     for (const auto& tag : group.tags) out += " " + tag;

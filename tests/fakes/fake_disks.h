@@ -41,6 +41,23 @@ struct FakeDisk {
   std::vector<std::string> aliases{};
 };
 
+struct FakeLuks {
+  struct Token {
+    std::string url;
+    std::optional<int> slot;
+  };
+  std::string device;
+  std::map<int, std::string> slots{};  // The key in each.
+  std::map<int, Token> tokens{};
+  int bindings_made = 0;
+  bool open = false;
+
+  bool accepts(const std::string& key) const;
+};
+
+/// The key in FakeDisks::parts of what the LUKS container holds.
+inline constexpr const char* kCryptDevice = "/dev/mapper/skep_disk";
+
 class FakeDisks {
  public:
   struct Pool {
@@ -81,6 +98,10 @@ class FakeDisks {
   std::map<std::string, std::string> physical;  // The volume group of each device.
   std::map<std::string, Group> groups;
   std::set<std::string> active;  // Active volume groups.
+  std::optional<FakeLuks> luks;
+  std::map<std::string, std::string> tang_servers;  // The thumbprint of each that is up, by URL.
+  /// Where the unbroken run of zeros begins that partial overwrites have made at the end of a disk.
+  std::uint64_t zeroed_from = UINT64_MAX;
   bool parses_partitions = true;
   bool delays_device_nodes = false;
   bool activates_at_boot = true;
@@ -93,6 +114,11 @@ class FakeDisks {
   std::optional<agent::ToolResult> resize_file_system(const std::vector<std::string>& argv);
   /// Runs a tool that concerns the thin pool, if `argv` is one (fake_thin_pool.cc).
   std::optional<agent::ToolResult> manage_pool(const std::vector<std::string>& argv);
+  /// Runs a tool that concerns encryption, if `tool` is one (fake_luks.cc).
+  std::optional<agent::ToolResult> run_luks_tool(const agent::RunTool& tool, bool interrupted);
+  agent::ToolResult cryptsetup(const agent::RunTool& tool, bool interrupted);
+  agent::ToolResult format_luks(const agent::RunTool& tool, bool interrupted);
+  agent::ToolResult clevis(const agent::RunTool& tool, bool interrupted);
   /// Returns the key in `parts` for the thin pool's device, and any other device unchanged.
   static std::string resolve_link(const std::string& device);
   Bytes unallocated(const std::string& group);
@@ -101,6 +127,7 @@ class FakeDisks {
   agent::ToolResult partition(const agent::RunTool& tool, bool interrupted);
   agent::ToolResult wipe(const std::vector<std::string>& argv);
   agent::ToolResult discard(const std::string& device);
+  agent::ToolResult zero_range(const std::vector<std::string>& argv);
   agent::ToolResult lvm(const std::vector<std::string>& argv, bool interrupted);
   agent::ToolResult make_physical(const std::vector<std::string>& argv, bool interrupted);
   agent::ToolResult activate(const std::vector<std::string>& argv);

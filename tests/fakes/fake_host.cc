@@ -24,6 +24,8 @@ EffectResult forward_to(const std::function<EffectResult(const Call&)>& handler,
 
 bool changes_the_machine(const RunTool& tool) {
   static const std::set<std::string> kOwn{"hostname", "ln", "groupadd", "useradd"};
+  if (tool.argv[0] == "cryptsetup") return tool.argv[1] != "luksDump";
+  if (tool.argv[0] == "clevis") return tool.argv[2] == "bind";
   if (kOwn.contains(tool.argv[0]) || FakePackages::is_mutating(tool)) return true;
   static const std::set<std::string> kDisk{
       "sfdisk", "partx",  "wipefs",   "pvcreate",   "vgcreate",  "mount",    "lvcreate", "vgchange",
@@ -191,6 +193,8 @@ EffectResult FakeHost::read(const std::string& path) const {
 
 EffectResult FakeHost::list(const std::string& path) const {
   if (std::string_view(path) == "/dev") return agent::DirectoryListing{disks.nodes()};
+  if (std::string_view(path) == "/dev/mapper" && disks.luks && disks.luks->open)
+    return agent::DirectoryListing{std::vector<std::string>{"skep_disk"}};
   return agent::DirectoryListing{files.list(path)};
 }
 

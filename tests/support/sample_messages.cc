@@ -14,7 +14,7 @@ Findings sample_findings() {
   const Position position{kSampleUuid, 86};
   const SavedView view{.number = 7, .uuid = "5e11", .members = 3};
   return {.time = {"chrony.service", milliseconds(-4)},
-          .partition = {"SK-0007", Layout::Lvm, "/dev/vdb"},
+          .partition = {"SK-0007", Layout::Lvm, "/dev/vdb", true},
           .engine = {true, "20.10.24", "btrfs"},
           .position = {DataState::HasState, true, 4, position, 25, true, true, true},
           .consul = {{7, QuorumRecoveryState::Forced}, true, "10.77.0.11:8300", 3},
@@ -98,7 +98,10 @@ NodeSpec sample_spec() {
                .mysql_path = "/mysql",
                .approved_disk = "SK-0007",
                .storage_driver = StorageDriver::Overlay2,
-               .erase_random = true},
+               .erase_random = true,
+               .encryption = {Encryption::Tang,
+                              {{"http://10.0.8.5", "thumbprint"}},
+                              {{"4f1c", Secret("passphrase")}}}},
       .resolv = {.search = {"example.com"}, .upstream = {"10.0.80.11"}},
       .engine = {.log_max_size = "20m",
                  .log_max_file = 5,

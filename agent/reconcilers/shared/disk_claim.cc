@@ -22,6 +22,7 @@ using protocol::StorageDriver;
 
 constexpr int kVersion = 2;
 constexpr std::array<const char*, 3> kProgressNames{"none", "started", "done"};
+constexpr std::array<const char*, 3> kKeyKindNames{"recovery", "file", "tang"};
 
 const char* name(FileSystem file_system) {
   return file_system == FileSystem::Btrfs ? "btrfs" : "xfs";
@@ -46,15 +47,40 @@ std::optional<std::map<std::string, Progress>> parse_steps(const JsonView& json)
   return steps;
 }
 
-/// Returns whether the disk has the partition table or file system that the claim records.
+OrderedJson encode_key(const DiskKey& key) {
+  OrderedJson json;
+  json["slot"] = key.slot;
+  json["kind"] = kKeyKindNames[static_cast<std::size_t>(key.kind)];
+  json["id"] = key.id;
+  if (key.kind != DiskKey::Kind::Tang) return json;
+  json["url"] = key.url;
+  json["thumbprint"] = key.thumbprint;
+  return json;
+}
+
+std::optional<std::vector<DiskKey>> parse_keys(const JsonView& json) {
+  std::vector<DiskKey> keys;
+  for (const JsonView& key : json.elements()) {
+    const auto kind = std::ranges::find(kKeyKindNames, key["kind"].text());
+    const auto slot = key["slot"].number();
+    if (kind == kKeyKindNames.end() || !slot) return std::nullopt;
+    keys.push_back({.slot = static_cast<int>(*slot),
+                    .kind = static_cast<DiskKey::Kind>(kind - kKeyKindNames.begin()),
+                    .id = key["id"].text(),
+                    .url = key["url"].text(),
+                    .thumbprint = key["thumbprint"].text()});
+  }
+  return keys;
+}
+
+}  // namespace
+
 bool has_our_signature(const Claim& claim, const Disk& disk) {
   const PlannedVolume volume = planned_volumes(claim, disk.device).front();
   const bool formatted = claim.layout == Layout::Plain && claim.step(volume.step) == Progress::Done;
   const std::string& id = formatted ? volume.uuid : claim.table_id;
   return !id.empty() && std::ranges::count(disk.signatures, id, &Signature::uuid) > 0;
 }
-
-}  // namespace
 
 Progress Claim::step(const std::string& step_name) const {
   const auto found = steps.find(step_name);
@@ -91,6 +117,9 @@ std::string encode_claim(const Claim& claim) {
     json["storage_driver"] = protocol::to_string(claim.storage_driver);
   json["approved"] = claim.approved;
   if (claim.random) json["random"] = true;
+  if (claim.encrypted) json["encrypted"] = true;
+  for (const DiskKey& key : claim.keys) json["keys"].push_back(encode_key(key));
+  if (claim.unwiped) json["unwiped"] = claim.unwiped->count;
   // Never read back. They let the operator compare the claim with the output of blkid.
   json["uuids"] = OrderedJson::object();
   for (const auto& volume : planned_volumes(claim, "")) json["uuids"][volume.step] = volume.uuid;
@@ -120,6 +149,8 @@ Result<Claim> decode_claim(std::string_view text) {
   if (file_system != "btrfs" && file_system != "xfs") return bad("unknown file system");
   auto steps = parse_steps(json["steps"]);
   if (!steps) return bad("invalid steps");
+  auto keys = parse_keys(json["keys"]);
+  if (!keys) return bad("invalid keys");
   Claim claim;
   claim.cluster = ClusterId(json["cluster"].text());
   claim.node = NodeId(json["node"].text());
@@ -138,6 +169,10 @@ Result<Claim> decode_claim(std::string_view text) {
   claim.approved = json["approved"].flag().value_or(false);
   claim.random = json["random"].flag().value_or(false);
   claim.steps = std::move(*steps);
+  claim.encrypted = json["encrypted"].flag().value_or(false);
+  claim.keys = std::move(*keys);
+  if (const auto unwiped = json["unwiped"].number())
+    claim.unwiped = Bytes{static_cast<std::uint64_t>(*unwiped)};
   return claim;
 }
 
@@ -152,12 +187,16 @@ Result<std::optional<Claim>> claim_from_result(const EffectResult& result) {
   return std::optional<Claim>(std::move(claim));
 }
 
+ReplaceFile write_claim(const Claim& claim) {
+  return {.path = kClaimPath, .text = encode_claim(claim), .mode = 0600};
+}
+
 Change record_step(const Claim& claim, const std::string& step, Progress progress) {
   Claim next = claim;
   next.steps[step] = progress;
   return {.description = "record disk step \"" + step + "\" as " +
                          kProgressNames[static_cast<std::size_t>(progress)],
-          .effect = ReplaceFile{.path = kClaimPath, .text = encode_claim(next), .mode = 0600}};
+          .effect = write_claim(next)};
 }
 
 bool is_claimed(const Claim& claim, const Disk& disk) {
@@ -183,6 +222,10 @@ const Disk* claimed_disk(const Claim& claim, const std::vector<Disk>& disks) {
 std::string first_partition(const std::string& device) {
   const bool digit = !device.empty() && std::isdigit(static_cast<unsigned char>(device.back()));
   return device + (digit ? "p1" : "1");
+}
+
+std::string physical_volume(const Claim& claim, const std::string& device) {
+  return claim.encrypted ? std::string("/dev/mapper/") + kCryptName : first_partition(device);
 }
 
 std::vector<PlannedVolume> planned_volumes(const Claim& claim, const std::string& device) {

@@ -25,6 +25,8 @@ inline constexpr Bytes kMinDiskSize = gib(1);
 
 constexpr const char* kClaimPath = "/var/lib/skep/disk-claim.json";
 constexpr const char* kVolumeGroup = "skep";
+/// The name of the unlocked LUKS container. With a hyphen, it would look like a logical volume.
+constexpr const char* kCryptName = "skep_disk";
 /// Where the disk's single file system is mounted in layout `plain`, which does not use LVM.
 constexpr const char* kWholeDiskPath = "/var/lib/skep/disk";
 
@@ -32,8 +34,24 @@ enum class Progress : std::uint8_t { None, Started, Done };
 
 /// Keys of Claim::steps. Each PlannedVolume has a step too.
 constexpr const char* kPartitionStep = "partition";
+constexpr const char* kEncryptionStep = "luks";    // Creating the LUKS container.
 constexpr const char* kPhysicalStep = "physical";  // Creating the LVM physical volume.
 constexpr const char* kMountStep = "mounted";      // Mounting both volumes for the first time.
+
+/// A key in the header of the LUKS container.
+struct DiskKey {
+  enum class Kind : std::uint8_t { Recovery, File, Tang };
+
+  int slot = 0;
+  Kind kind = Kind::Recovery;
+  std::string id{};   // Of the protocol::RecoveryKey that was the newest when it was added.
+  std::string url{};  // Only for Kind::Tang, like `thumbprint`.
+  std::string thumbprint{};
+
+  /// Returns whether the node can get this key without the coordinator.
+  bool unlocks() const { return kind != Kind::Recovery; }
+  bool operator==(const DiskKey&) const = default;
+};
 
 struct Claim {
   ClusterId cluster;
@@ -52,9 +70,16 @@ struct Claim {
   /// The ID of the partition table that Skep created, or empty if it has none.
   std::string table_id{};
   bool random = false;  // The disk was claimed with random bytes, which therefore count as empty.
+  bool encrypted = false;       // The physical volume is in a LUKS container. Requires Layout::Lvm.
+  std::vector<DiskKey> keys{};  // Oldest first.
+  /// Set once `skep disk encrypt` has given up the data: this much at the start of the disk has yet
+  /// to be overwritten.
+  std::optional<Bytes> unwiped{};
 
   Progress step(const std::string& name) const;
   bool has_completed_step() const;
+  /// Returns whether the volumes need not look empty. A new LUKS container reads as random bytes.
+  bool may_overwrite_volumes() const { return approved || encrypted; }
   bool has_thin_pool() const { return storage_driver == protocol::StorageDriver::DeviceMapper; }
   bool operator==(const Claim&) const = default;
 };
@@ -84,9 +109,12 @@ ReadFile probe_claim();
 /// Decodes the result of probe_claim(). Returns nullopt if no disk is claimed.
 Result<std::optional<Claim>> claim_from_result(const EffectResult& result);
 
+ReplaceFile write_claim(const Claim& claim);
 /// Returns the change that writes the claim with `step` set to `progress`.
 Change record_step(const Claim& claim, const std::string& step, Progress progress);
 
+/// Returns whether the disk has the partition table or file system that the claim records.
+bool has_our_signature(const Claim& claim, const Disk& disk);
 /// Returns whether `disk` matches the claim by size and serial number. Without a serial number, it
 /// must be at the same bus path or hold Skep's partition table or file system. Once a step is done,
 /// a disk that has been enlarged also matches.
@@ -101,6 +129,8 @@ const std::string& disk_identifier(const auto& disk) {
 
 /// "/dev/vdb" -> "/dev/vdb1", "/dev/nvme0n1" -> "/dev/nvme0n1p1".
 std::string first_partition(const std::string& device);
+/// Returns the device of the LVM physical volume on the disk `device`.
+std::string physical_volume(const Claim& claim, const std::string& device);
 
 /// Returns the file systems for the claim's layout. `device` is the disk's current device node.
 std::vector<PlannedVolume> planned_volumes(const Claim& claim, const std::string& device);

@@ -67,10 +67,13 @@ TEST(Codec, RoundTripsDefaultValues) {
   }
 }
 
-TEST(Codec, RoundTripsASpecFile) {
-  const auto decoded = decode_node_spec(encode(sample_spec()));
+TEST(Codec, RoundTripsASpecFileExceptForTheRecoveryPassphrase) {
+  NodeSpec spec = sample_spec();
+  const auto decoded = decode_node_spec(encode(spec));
   ASSERT_TRUE(decoded) << decoded.error().message;
-  EXPECT_EQ(*decoded, sample_spec());
+  EXPECT_NE(*decoded, spec);
+  spec.disk.encryption.recovery_keys.at(0).passphrase = {};
+  EXPECT_EQ(*decoded, spec);
 }
 
 TEST(Codec, IgnoresUnknownFields) {

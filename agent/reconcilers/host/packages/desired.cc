@@ -35,6 +35,7 @@ Desired make_desired(const Context& context) {
   }
   desired.modules = required_modules(context);
   desired.extra = spec.extra;
+  desired.encryption = encryption_packages(context, desired.backend);
   desired.update = spec.update;
   desired.firewall = context.spec.firewall.enabled;
   desired.assigned = context.assigned;

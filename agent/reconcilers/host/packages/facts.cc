@@ -36,6 +36,7 @@ Names observed_files(const Desired& desired) {
 Names tools_and_extra(const Desired& desired) {
   Names names = desired.tools;
   names.insert(names.end(), desired.extra.begin(), desired.extra.end());
+  names.insert(names.end(), desired.encryption.begin(), desired.encryption.end());
   return names;
 }
 

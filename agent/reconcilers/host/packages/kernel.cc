@@ -11,6 +11,8 @@ Names required_modules(const Context& context) {
   if (protocol::is_container(context.host)) return {};
   Names modules{"overlay", "bridge", "br_netfilter", "veth", "vxlan", "xt_addrtype"};
   if (uses_lvm(context)) modules.emplace_back("dm_mod");
+  if (context.spec.disk.encryption.mode != protocol::Encryption::None)
+    modules.emplace_back("dm_crypt");
   if (context.spec.disk.storage_driver == protocol::StorageDriver::DeviceMapper)
     modules.emplace_back("dm_thin_pool");
   return modules;

@@ -18,6 +18,8 @@ constexpr Tool kBtrfs   {"mkfs.btrfs", "btrfs-progs", "btrfs-progs"};
 constexpr Tool kXfs     {"mkfs.xfs",   "xfsprogs",    "xfsprogs"};
 constexpr Tool kExt4    {"mkfs.ext4",  "e2fsprogs",   "e2fsprogs"};
 constexpr Tool kThinPool{"thin_check", "thin-provisioning-tools", "device-mapper-persistent-data"};
+constexpr Tool kLuks    {"cryptsetup", "cryptsetup-bin", "cryptsetup"};
+constexpr Tool kClevis  {"clevis",     "clevis-luks", "clevis-luks"};
 // clang-format on
 
 }  // namespace
@@ -43,6 +45,14 @@ std::vector<Tool> required_tools(const Context& context) {
   return tools;
 }
 
+Names encryption_packages(const Context& context, Backend backend) {
+  const protocol::Encryption mode = context.spec.disk.encryption.mode;
+  Names names;
+  if (mode != protocol::Encryption::None) names.emplace_back(kLuks.package(backend));
+  if (mode == protocol::Encryption::Tang) names.emplace_back(kClevis.package(backend));
+  return names;
+}
+
 bool uses_lvm(const Context& context) {
   const protocol::Layout layout = context.spec.disk.layout;
   return layout == protocol::Layout::Lvm ||
@@ -51,7 +61,7 @@ bool uses_lvm(const Context& context) {
 
 Names storage_packages(Backend backend) {
   Names names;
-  for (const Tool& tool : {kLvm, kSfdisk, kBtrfs, kXfs, kThinPool})
+  for (const Tool& tool : {kLvm, kSfdisk, kBtrfs, kXfs, kThinPool, kLuks, kClevis})
     names.emplace_back(tool.package(backend));
   return names;
 }

@@ -33,6 +33,9 @@ struct Tool {
 /// as the layout and file system require, because xfsprogs alone pulls in Python.
 std::vector<Tool> required_tools(const Context& context);
 
+/// Returns the packages for the encryption that the spec asks for.
+Names encryption_packages(const Context& context, Backend backend);
+
 /// Returns whether a new disk would get the LVM layout.
 bool uses_lvm(const Context& context);
 

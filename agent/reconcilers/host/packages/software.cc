@@ -36,7 +36,8 @@ SoftwareReconciler::SoftwareReconciler(const Context& context) : down_(context.s
   // A stopped member needs no permit, so all nodes could change at once during a recovery. After a
   // reboot without a coordinator, a slow mirror would delay the other reconcilers.
   if (spec.galera.stopped || !context.assigned) return;
-  if (!spec.packages.extra.empty() || !spec.packages.engine_versions.empty())
+  const bool encrypts = spec.disk.encryption.mode != protocol::Encryption::None;
+  if (!spec.packages.extra.empty() || !spec.packages.engine_versions.empty() || encrypts)
     installer_.emplace(context, /*changes_joined_node=*/true);
 }
 

@@ -6,6 +6,7 @@
 #include "agent/reconcilers/host/packages/kernel.h"
 #include "agent/reconcilers/host/packages/repository.h"
 #include "agent/reconcilers/host/packages/version.h"
+#include "agent/reconcilers/shared/disk_claim.h"
 #include "common/strings.h"
 
 namespace skep::agent::packages {
@@ -23,6 +24,11 @@ std::string version_to_install(const Desired& desired) {
 bool may_replace_docker(const Facts& facts, const Desired& desired, const std::string& daemon) {
   return desired.changes_joined_node ||
          (!facts.joined_quorum && contains(facts.lines(kInstallRecordPath), daemon));
+}
+
+bool has_unencrypted_disk(const Facts& facts) {
+  const auto claim = decode_claim(facts.file(kClaimPath).value_or(""));
+  return claim && !claim->encrypted && !claim->unwiped;
 }
 
 /// Returns the argument that selects the newest build of the transaction's Docker version.
@@ -87,6 +93,7 @@ std::optional<Transaction> next_transaction(const Facts& facts, const Desired& d
   add_missing(next.docker.versioned);
   next.installs_docker = !next.names.empty();
   add_missing(desired.tools);
+  if (desired.changes_joined_node || !has_unencrypted_disk(facts)) add_missing(desired.encryption);
   add_missing(module_packages(facts, desired));
   next.essential = !next.names.empty();
   if (desired.firewall && (!facts.joined_quorum || desired.assigned)) add_missing({"nftables"});

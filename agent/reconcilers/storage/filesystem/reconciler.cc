@@ -59,7 +59,7 @@ Result<Decision> decide_volume(const Claim& claim, const PlannedVolume& volume,
                    "The device is mounted, held by another device or read-only.");
   const bool started = progress == Progress::Started;
   const bool empty = is_half_created(disk, volume) && probed.is_blank(claim.random);
-  if (!empty && !claim.approved && !(started && is_half_created(disk, volume))) {
+  if (!empty && !claim.may_overwrite_volumes() && !(started && is_half_created(disk, volume))) {
     return refused(Reason::DeviceNotEmpty, " is not empty",
                    "The device may contain data that is still needed.");
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 
 #include "agent/clients/thin_pool.h"
 #include "agent/effects/results.h"
@@ -63,6 +64,10 @@ Result<void> read_lvm_sizes(std::span<const EffectResult> results, Facts& facts)
   if (!physical) return std::move(physical).error().within("pvs");
   facts.physical_size = {physical->front()};
   facts.unallocated = {physical->back()};
+  if (!facts.claim.encrypted) return {};
+  ASSIGN_OR_RETURN(const auto container, as<DiskProbeResult>(results[3]));
+  facts.container_size = container.disk.size;
+  facts.unlock_keys = luks::read_unlock_keys(facts.claim, results.subspan(4));
   return {};
 }
 
@@ -82,11 +87,15 @@ std::vector<Effect> follow_up_probes(const protocol::DiskSpec& spec,
     if (!volume.path.empty()) more.emplace_back(measure_file_system(facts->claim, volume.path));
   }
   if (facts->claim.layout == protocol::Layout::Plain) return more;
-  const std::string physical = first_partition(facts->disk.device);
+  const std::string partition = first_partition(facts->disk.device);
+  const std::string physical = physical_volume(facts->claim, facts->disk.device);
   more.emplace_back(RunTool{.argv = {"sfdisk", "--dump", facts->disk.device}});
-  more.emplace_back(ProbeDisk{physical});
+  more.emplace_back(ProbeDisk{partition});
   more.emplace_back(RunTool{
       .argv = {"pvs", "--noheadings", "--units", "b", "--options", "pv_size,pv_free", physical}});
+  if (!facts->claim.encrypted) return more;
+  more.emplace_back(ProbeDisk{physical});
+  std::ranges::move(luks::probe_unlock_keys(facts->claim, partition), std::back_inserter(more));
   return more;
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "agent/reconcilers/shared/disk_claim.h"
+#include "agent/reconcilers/shared/luks.h"
 #include "agent/reconcilers/shared/partition_table.h"
 
 namespace skep::agent::growth {
@@ -31,6 +32,10 @@ struct Facts {
   Bytes partition_size{};  // As the kernel sees it.
   Bytes physical_size{};
   Bytes unallocated{};  // The part of the physical volume that no logical volume uses.
+
+  // Only if the disk is encrypted.
+  Bytes container_size{};
+  luks::UnlockKeys unlock_keys{};
 };
 
 std::vector<Effect> probes();

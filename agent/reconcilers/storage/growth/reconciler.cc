@@ -57,10 +57,22 @@ Result<std::optional<Change>> extend_partition(const Facts& facts) {
                 RunTool{.argv = {"partx", "--update", "--nr", "1", disk.device}});
 }
 
+/// The kernel keeps the volume key to itself, so cryptsetup needs a key to load a larger mapping.
+Result<std::optional<Change>> extend_container(const Facts& facts) {
+  if (!facts.claim.encrypted || !can_grow(facts.container_size, facts.partition_size))
+    return std::nullopt;
+  if (const auto& key = facts.unlock_keys.newest)
+    return extend(facts, "extend the LUKS container",
+                  luks::cryptsetup({"resize", kCryptName}, *key));
+  return refusal(Reason::DiskGrowthFailed, "cannot extend the LUKS container without a key",
+                 {.evidence = facts.unlock_keys.failures, .fix = {"Start a Tang server."}});
+}
+
 /// Volumes with a fixed size are brought up to it. The first one without gets the rest.
 std::optional<Change> extend_volumes(const Facts& facts) {
-  const std::string physical = first_partition(facts.disk.device);
-  if (can_grow(facts.physical_size, facts.partition_size))
+  const std::string physical = physical_volume(facts.claim, facts.disk.device);
+  const Bytes space = facts.claim.encrypted ? facts.container_size : facts.partition_size;
+  if (can_grow(facts.physical_size, space))
     return extend(facts, "extend physical volume " + physical, RunTool{{"pvresize", physical}});
   if (facts.unallocated <= kSlack) return std::nullopt;
   const auto add = [&](const Volume& volume, Bytes amount) {
@@ -83,6 +95,8 @@ Result<Decision> decide(const Facts& facts) {
   if (facts.claim.layout == protocol::Layout::Lvm) {
     ASSIGN_OR_RETURN(const auto of_partition, extend_partition(facts));
     if (of_partition) return *of_partition;
+    ASSIGN_OR_RETURN(const auto of_container, extend_container(facts));
+    if (of_container) return *of_container;
     if (const auto change = extend_volumes(facts)) return *change;
   }
   for (const Volume& volume : facts.volumes) {
@@ -97,7 +111,7 @@ Result<Decision> decide(const Facts& facts) {
   Claim next = facts.claim;
   next.grown_to = facts.disk.size;
   return extend(facts, "record the disk's new size of " + format_bytes(facts.disk.size),
-                ReplaceFile{.path = kClaimPath, .text = encode_claim(next), .mode = 0600});
+                write_claim(next));
 }
 
 }  // namespace skep::agent::growth

@@ -30,14 +30,14 @@ Result<void> read_rows(const EffectResult& result, const char* kind,
   return {};
 }
 
-/// Returns the claim and its partition's device node, which is empty if the disk is missing.
+/// Returns the claim and the device of its physical volume, which is empty if the disk is missing.
 Result<std::pair<std::optional<Claim>, std::string>> read_claimed_partition(
     std::span<const EffectResult> results) {
   ASSIGN_OR_RETURN(auto claim, claim_from_result(results[kClaim]));
   auto disks = as<DiskListing>(results[kDisks]);
   if (!disks) return std::move(disks).error().within("list the disks");
   const Disk* disk = claim ? claimed_disk(*claim, disks->disks) : nullptr;
-  return std::pair(claim, disk == nullptr ? "" : first_partition(disk->device));
+  return std::pair(claim, disk == nullptr ? "" : physical_volume(*claim, disk->device));
 }
 
 }  // namespace

@@ -54,12 +54,12 @@ Result<Decision> make_physical(const Facts& facts, const Claim& claim) {
     return refused(Reason::PhysicalVolumeLost, " is no longer an LVM physical volume");
   const bool started = progress == Progress::Started;
   const bool writable = is_empty(facts.partition, claim) || (started && is_half_created(disk)) ||
-                        (claim.approved && !disk.in_use);
+                        (claim.may_overwrite_volumes() && !disk.in_use);
   if (!writable) return refused(Reason::DeviceNotEmpty, " is not empty");
   if (!started) return record_step(claim, kPhysicalStep, Progress::Started);
-  if (claim.approved && !is_half_created(disk)) {
-    return run("wipe the signatures of " + facts.device + " (approved by the operator)",
-               {"wipefs", "--all", facts.device});
+  if (claim.may_overwrite_volumes() && !is_half_created(disk)) {
+    const char* why = claim.approved ? " (approved by the operator)" : "";
+    return run("wipe the signatures of " + facts.device + why, {"wipefs", "--all", facts.device});
   }
   const std::string what = "create physical volume " + facts.device;
   if (is_empty(facts.partition, claim)) return run(what, {"pvcreate", facts.device});
@@ -76,7 +76,7 @@ Change make_volume(const Claim& claim, const char* name, std::vector<std::string
   std::vector<std::string> argv{"lvcreate"};
   // An approved disk can have old signatures inside the new volume. LVM would ask whether to wipe
   // them, and assume "no" without a terminal.
-  if (claim.approved) argv.insert(argv.end(), {"--yes", "--wipesignatures", "y"});
+  if (claim.may_overwrite_volumes()) argv.insert(argv.end(), {"--yes", "--wipesignatures", "y"});
   argv.insert(argv.end(), {"--name", name});
   std::move(size.begin(), size.end(), std::back_inserter(argv));
   argv.emplace_back(kVolumeGroup);

@@ -72,8 +72,15 @@ Error refused(const Facts& facts, const Desired& desired, ReasonCode reason, std
 /// Why a disk may be claimed.
 enum class Basis : std::uint8_t { Empty, Random, Approved };
 
-Change claim_disk(const Disk& disk, const Desired& desired, Basis basis) {
+Result<Decision> claim_disk(const Disk& disk, const Desired& desired, Basis basis) {
   Claim claim;
+  claim.encrypted = desired.disk.encryption.mode != protocol::Encryption::None;
+  if (claim.encrypted && !desired.device_mapper) {
+    return refusal(Reason::EncryptionUnsupported, "cannot encrypt " + disk.device,
+                   {.cause = "The kernel has no device-mapper, or this machine is a container. "
+                             "Nothing was written.",
+                    .fix = {"Use a machine with its own kernel, or remove disks.encryption."}});
+  }
   claim.cluster = desired.cluster;
   claim.node = desired.node;
   claim.bus = disk.bus;
@@ -89,9 +96,9 @@ Change claim_disk(const Disk& disk, const Desired& desired, Basis basis) {
   claim.random = basis == Basis::Random;
   const char* why =
       claim.random ? "only random bytes; disks.erase_random is set" : "verified empty";
-  return {.description = "claim " + describe(disk) + " (" +
-                         (claim.approved ? "approved by the operator" : why) + ")",
-          .effect = ReplaceFile{.path = kClaimPath, .text = encode_claim(claim), .mode = 0600}};
+  return Change{.description = "claim " + describe(disk) + " (" +
+                               (claim.approved ? "approved by the operator" : why) + ")",
+                .effect = write_claim(claim)};
 }
 
 Result<Decision> claim_given_disk(const Facts& facts, const Desired& desired) {
@@ -304,6 +311,8 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
                      " DISK",
                  Reason::ClaimedDiskMissing};
   }
+  if (claim.unwiped)
+    return Error{Code::Unavailable, "the disk has yet to be wiped", Reason::DiskWipeFailed};
   const DiskProbeResult& probed = facts.probed.front();
   // Start over if the operator has erased or swapped the disk and approved it.
   if (given == disk_identifier(claim) && claim.has_completed_step() && is_verified_empty(probed)) {

@@ -21,7 +21,8 @@ Findings PartitionReconciler::findings(std::span<const EffectResult> results) co
   const Disk* disk = claimed_disk(*facts->claim, facts->disks);
   return {.partition = {.serial = disk_identifier(*facts->claim),
                         .layout = facts->claim->layout,
-                        .device = disk == nullptr ? "" : disk->device}};
+                        .device = disk == nullptr ? "" : disk->device,
+                        .encrypted = facts->claim->encrypted}};
 }
 
 }  // namespace skep::agent::partition
