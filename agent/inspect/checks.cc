@@ -64,7 +64,7 @@ CheckResults check_erasure(const Host& host) {
 CheckResults check_host(const Host& host) {
   CheckResults results{check_os(host), protocol::check_memory(host.context.spec, host.context.host),
                        check_clock(host), check_users(host), check_subnets(host)};
-  std::vector checks{check_disks, check_ports, check_software};
+  std::vector checks{check_disks, check_encryption, check_ports, check_software};
   if (host.context.spec.rebuild == 0) {
     checks.push_back(check_daemon_json);  // A rebuild replaces a broken one.
   } else {

@@ -16,6 +16,8 @@ CheckResult check_modules(const Host& host, const packages::Facts& facts);
 
 /// Checks the choice and size of the data disk, its mount points, and the system's free space.
 CheckResults check_disks(const Host& host);
+/// Warns of unencrypted swap and of Tang servers that do not answer, if disks are encrypted.
+CheckResults check_encryption(const Host& host);
 
 /// Simulates the installation of the missing packages, with metadata in the scratch directory.
 CheckResult check_sources(const Host& host, packages::Facts facts);

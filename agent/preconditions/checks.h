@@ -66,6 +66,11 @@ Finding check_permissions(const Node& node, Results results);
 Probes probe_stray_files(const Node& node);
 Finding check_stray_files(const Node& node, Results results);
 
+// encryption.cc
+Probes probe_disk_keys(const Node& node);
+Finding check_disk_keys(const Node& node, Results results);
+Finding check_tang_servers(const Node& node, Results results);
+
 // certificates.cc
 Probes probe_certificates(const Node& node);
 Finding check_certificates(const Node& node, Results results);

@@ -47,6 +47,8 @@ std::span<const Precondition> table() {
     // The host.
     {UnitDisabled,         Reboot,   Always,        0s, probe_units,        check_units},
     {StartProgramMissing,  Restart,  Always,        0s, probe_programs,     check_programs},
+    {DiskCannotUnlock,     Reboot,   Always,        0s, probe_disk_keys,    check_disk_keys, High},
+    {TangUnreachable,      Nothing,  Always,       10s, probe_disk_keys,    check_tang_servers, High},
     {VolumeReadOnly,       Restart,  Always,        0s, probe_writability,  check_writability},
     {VolumeExhausted,      Restart,  Always,        0s, probe_free_space,   check_free_space},
     {ThinPoolExhausted,    Restart,  Always,        0s, probe_thin_pool,    check_thin_pool},

@@ -55,7 +55,7 @@ Result<Decision> decide(const Facts& facts, const protocol::DiskSpec& spec) {
   next.storage_driver = wanted;
   return Change{
       .description = fmt::format("switch to storage driver {}", protocol::to_string(wanted)),
-      .effect = ReplaceFile{.path = kClaimPath, .text = encode_claim(next), .mode = 0600},
+      .effect = write_claim(next),
       .restores_service = true,
       .affects = protocol::reconciler::kEngine};
 }

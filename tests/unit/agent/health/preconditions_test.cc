@@ -7,6 +7,7 @@
 #include "agent/clients/tls_identity.h"
 #include "agent/effects/results.h"
 #include "agent/preconditions/monitor.h"
+#include "agent/reconcilers/shared/disk_claim.h"
 #include "common/reasons/certificates.h"
 #include "common/reasons/clients.h"
 #include "common/reasons/commands.h"
@@ -35,6 +36,7 @@ std::string text_of(const Effect& effect) {
   if (const auto* file = std::get_if<ReadFile>(&effect)) return "read " + file->path;
   if (const auto* sql = std::get_if<RunRemoteSql>(&effect)) return "log in " + sql->address;
   if (const auto* files = std::get_if<InspectIdentity>(&effect)) return "tls " + files->directory;
+  if (const auto* directory = std::get_if<ListDirectory>(&effect)) return "ls " + directory->path;
   return "dial " + std::get<Dial>(effect).address;
 }
 
@@ -110,6 +112,37 @@ class PreconditionsTest : public testing::Test {
   Tick now{5h};
   Monitor monitor;
 };
+
+TEST_F(PreconditionsTest, NoticesThatTheAddressHasChanged) {
+  const auto with_address = [](const std::string& address) {
+    return FileContents{
+        "Main:\n  +-- 0.0.0.0/0 3 0 5\n     |-- 10.77.0.0\n        /24 link UNICAST\n"
+        "     |-- " +
+        address + "\n        /32 host LOCAL\n"};
+  };
+  answers["fib_trie"] = with_address("10.77.0.11");
+  EXPECT_THAT(run(1min), IsEmpty());
+  answers["fib_trie"] = with_address("10.77.0.111");
+  EXPECT_THAT(run(1min), ElementsAre(Reason::PrivateAddressMissing));
+  EXPECT_THAT(monitor.status().unmet[0].explanation.evidence,
+              ElementsAre("its addresses are now: 10.77.0.111"));
+}
+
+TEST_F(PreconditionsTest, TellsOneTangServerThatIsDownFromAll) {
+  context.spec.disk.encryption = {protocol::Encryption::Tang,
+                                  {{"http://a", "1"}, {"http://b", "2"}}};
+  const Claim claim{.encrypted = true,
+                    .keys = {{8, DiskKey::Kind::Recovery},
+                             {9, DiskKey::Kind::Tang, "", "http://a"},
+                             {10, DiskKey::Kind::Tang, "", "http://b"}}};
+  answers["disk-claim"] = FileContents{encode_claim(claim)};
+  answers["disk-keys"] = DirectoryListing{};
+  EXPECT_THAT(run(2min), IsEmpty());
+  answers["http://a/adv/1"] = ToolResult{.status = 7};
+  EXPECT_THAT(run(2min), ElementsAre(Reason::TangUnreachable));
+  answers["http://b/adv/2"] = ToolResult{.status = 22};
+  EXPECT_THAT(run(2min), ElementsAre(Reason::DiskCannotUnlock));
+}
 
 TEST_F(PreconditionsTest, ReportsEachProblemInTimeAndRepairsWhatItOwns) {
   using namespace Reason;
