@@ -33,6 +33,10 @@ void add_stored_secrets(const std::string& directory, std::vector<Secret>& secre
 
 void add_node_tokens(const ClusterContext& context, std::vector<Secret>& secrets) {
   for (const auto& [id, material] : read_keyring(context.state_dir).entries) {
+    if (id.kind == Credential::DiskKeys) {
+      for (const NodeConfig& machine : context.roster)
+        secrets.push_back(protocol::recovery_key(material.secret, machine.name).passphrase);
+    }
     if (id.kind != Credential::ConsulTokens && id.kind != Credential::NodeKeys) continue;
     for (const NodeConfig& machine : context.roster) {
       const Secret token = protocol::consul_token(material.secret, machine.name.value);

@@ -125,6 +125,7 @@ void read_disks(Section section, const ProviderSchema& provider, Config& config)
   section.read_declared(disk_settings(config));
   check_file_system(section, provider.os_without_btrfs(config), disk.file_system);
   check_autodefrag(section, disk);
+  read_encryption(section, disk);
   read_docker_share(section, disk);
   read_path(section, "data_path", disk.mysql_path);
   section.report_unknown_keys();

@@ -43,6 +43,8 @@ void check_client_port(Section& client, const std::string& key, std::uint16_t po
 
 void read_network(Section section, Config& config, Subnets& subnets);
 void read_disks(Section section, const ProviderSchema& provider, Config& config);
+/// Reads `tang`, and checks `encryption`. Call it after the declared keys of `disks` are read.
+void read_encryption(Section& disks, protocol::DiskSpec& disk);
 void read_resolv(Section section, Config& config);
 void read_engine(Section section, const ProviderSchema& provider, Config& config);
 /// Call this after read_disks() and read_engine_source().

@@ -31,6 +31,7 @@ Result<Plan> plan(const PolicyInput& input, const RemoveParams& params);
 Result<Plan> plan(const PolicyInput& input, const ReconfigureParams& params);
 Result<Plan> plan(const PolicyInput& input, const UpgradeParams& params);
 Result<Plan> plan(const PolicyInput& input, const GiveDiskParams& params);
+Result<Plan> plan(const PolicyInput& input, const EncryptParams& params);
 Result<Plan> plan(const PolicyInput& input, const ResyncParams& params);
 Result<Plan> plan(const PolicyInput& input, const RepairParams& params);
 Result<Plan> plan(const PolicyInput& input, const AlterParams& params);

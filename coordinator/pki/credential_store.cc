@@ -144,7 +144,10 @@ Result<Keyring> open_keyring(const std::string& directory, const Facts& facts, U
   const bool has_store_tokens = facts.get(fact::kSwarmKind) == protocol::SwarmKind::Classic;
   Keyring keyring;
   for (const CredentialVersion id : required_material(facts)) {
-    const bool in_use = enrolled && (id.kind != Credential::NodeKeys || has_store_tokens);
+    // A node that can unlock its disk accepts a new recovery passphrase at any time.
+    const bool is_replaceable =
+        id.kind == Credential::DiskKeys || (id.kind == Credential::NodeKeys && !has_store_tokens);
+    const bool in_use = enrolled && !is_replaceable;
     ASSIGN_OR_RETURN(auto material, in_use ? read_credential(directory, id)
                                            : create_credential(directory, id, now));
     keyring.entries[id] = std::move(material);

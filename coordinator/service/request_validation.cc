@@ -55,6 +55,10 @@ struct ParamsValidator {
   Result<void> operator()(const SiteConfirmParams&) const { return {}; }
   Result<void> operator()(const SiteResumeParams&) const { return {}; }
 
+  Result<void> operator()(const EncryptParams& encrypt) const {
+    return check_no_unique_rows(view, encrypt.nodes);
+  }
+
   Result<void> operator()(const ReconfigureParams&) const { return from_skep_yaml(); }
   Result<void> operator()(const UpgradeParams&) const { return from_skep_yaml(); }
   static Result<void> from_skep_yaml() {

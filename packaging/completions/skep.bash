@@ -68,7 +68,7 @@ _skep() {
     'state adopt') choices="--confirm --trust $global" ;;
     machine) choices='cancel settle orphans' ;;
     'machine cancel') choices="$(_skep_nodes) --surplus --confirm $global" ;;
-    rotate) choices="certificates ca gossip swarm agent-keys passwords all client-ca --finish $global" ;;
+    rotate) choices="certificates ca gossip swarm agent-keys passwords all client-ca disk-keys --finish $global" ;;
     switchover) choices="$(_skep_nodes) $global" ;;
     alter) choices="--dry-run $global" ;;
     eject) choices="$(_skep_nodes) --for $global" ;;
@@ -97,7 +97,8 @@ _skep() {
     acknowledge|'set-aside list') choices="$(_skep_nodes) $global" ;;
     'set-aside export') choices="$(_skep_nodes) --database --table --tar $global" ;;
     'set-aside delete') choices="$(_skep_nodes) --confirm $global" ;;
-    disk) choices='give' ;;
+    disk) choices='give encrypt passphrase' ;;
+    'disk encrypt' | 'disk passphrase') choices="$(_skep_nodes) $global" ;;
     'disk give') choices="$(_skep_nodes) --serial $global" ;;
     local) choices='list console cut start destroy' ;;
     'local console'|'local cut'|'local start') choices=$(_skep_nodes) ;;

@@ -20,12 +20,13 @@ bool uses_applied_config(const CommandOptions& options) {
     return !serve->install && serve->export_file.empty();
   // Only --listen can need a certificate that has not been applied.
   if (const auto* ui = std::get_if<UiOptions>(&options)) return !ui->listen;
-  return is_any_of<CredentialsOptions, DiscardOptions, OperationAbortOptions, OperationListOptions,
-                   OperationResumeOptions, OperationShowOptions, PauseOptions, RepairOptions,
-                   ReplicaAddOptions, ReplicaConfirmOptions, ReplicaExportOptions,
-                   ReplicaPromoteOptions, ReplicaRemoveOptions, ReplicaResumeOptions,
-                   ReplicaStopOptions, ReplicaSwitchOptions, ResumeOptions, ResyncOptions,
-                   RotateOptions, SchedulerOptions, StartOperationOptions>(options);
+  return is_any_of<CredentialsOptions, DiscardOptions, DiskEncryptOptions, DiskPassphraseOptions,
+                   OperationAbortOptions, OperationListOptions, OperationResumeOptions,
+                   OperationShowOptions, PauseOptions, RepairOptions, ReplicaAddOptions,
+                   ReplicaConfirmOptions, ReplicaExportOptions, ReplicaPromoteOptions,
+                   ReplicaRemoveOptions, ReplicaResumeOptions, ReplicaStopOptions,
+                   ReplicaSwitchOptions, ResumeOptions, ResyncOptions, RotateOptions,
+                   SchedulerOptions, StartOperationOptions>(options);
 }
 
 /// These commands must work on a new machine that has only skep.yaml, or must run nothing.

@@ -106,12 +106,22 @@ struct DiscardOptions {
 };
 Result<int> execute(const Invocation&, const ClusterContext&, const DiscardOptions&);
 
+struct DiskEncryptOptions {
+  std::vector<std::string> nodes;  // Empty for all.
+};
+Result<int> execute(const Invocation&, const ClusterContext&, const DiskEncryptOptions&);
+
 struct DiskGiveOptions {
   std::string node;
   std::string disk;    // A device path on the node, such as "/dev/vdb".
   std::string serial;  // If not empty, replaces the prompt and must match the disk.
 };
 Result<int> execute(const Invocation&, const ClusterContext&, const DiskGiveOptions&);
+
+struct DiskPassphraseOptions {
+  std::string node;
+};
+Result<int> execute(const Invocation&, const ClusterContext&, const DiskPassphraseOptions&);
 
 struct DownOptions {
   bool purge = false;
@@ -466,15 +476,15 @@ using CommandOptions = std::variant<
     AcknowledgeOptions, AdoptOptions, AlertsTestOptions, AlterOptions, BackupCreateOptions,
     BackupEventsOptions, BackupListOptions, BackupPruneOptions, BackupRepairOptions,
     BackupVerifyOptions, CancelOptions, CheckOptions, CredentialsOptions, DiagnoseOptions,
-    DiscardOptions, DiskGiveOptions, DownOptions, EnvOptions, EventsOptions, ImportOptions,
-    InitOptions, LocalConsoleOptions, LocalCutOptions, LocalDestroyOptions, LocalListOptions,
-    LocalStartOptions, LogsOptions, OperationAbortOptions, OperationListOptions,
-    OperationResumeOptions, OperationShowOptions, OrphansOptions, PauseOptions, PlanOptions,
-    PromoteOptions, QueriesOptions, RebuildOptions, RecoverOptions, RepairOptions, ReplaceOptions,
-    ReplicaAddOptions, ReplicaConfirmOptions, ReplicaExportOptions, ReplicaPromoteOptions,
-    ReplicaRemoveOptions, ReplicaResumeOptions, ReplicaSeedOptions, ReplicaStopOptions,
-    ReplicaSwitchOptions, RestoreOptions, ResumeOptions, ResyncOptions, RotateOptions,
-    SchedulerOptions, ServeOptions, SetAsideDeleteOptions, SetAsideExportOptions,
+    DiscardOptions, DiskEncryptOptions, DiskGiveOptions, DiskPassphraseOptions, DownOptions,
+    EnvOptions, EventsOptions, ImportOptions, InitOptions, LocalConsoleOptions, LocalCutOptions,
+    LocalDestroyOptions, LocalListOptions, LocalStartOptions, LogsOptions, OperationAbortOptions,
+    OperationListOptions, OperationResumeOptions, OperationShowOptions, OrphansOptions,
+    PauseOptions, PlanOptions, PromoteOptions, QueriesOptions, RebuildOptions, RecoverOptions,
+    RepairOptions, ReplaceOptions, ReplicaAddOptions, ReplicaConfirmOptions, ReplicaExportOptions,
+    ReplicaPromoteOptions, ReplicaRemoveOptions, ReplicaResumeOptions, ReplicaSeedOptions,
+    ReplicaStopOptions, ReplicaSwitchOptions, RestoreOptions, ResumeOptions, ResyncOptions,
+    RotateOptions, SchedulerOptions, ServeOptions, SetAsideDeleteOptions, SetAsideExportOptions,
     SetAsideListOptions, SettleOptions, SqlOptions, SshOptions, StartOperationOptions,
     StateExportOptions, StateImportOptions, StateRestoreOptions, StatusOptions, TopOptions,
     UiOptions, UninstallOptions, UpOptions, VerifyOptions, WhyOptions>;

@@ -144,6 +144,7 @@ struct RetryArguments {
     if (!options.from_cluster.empty()) add({"--from-cluster", options.from_cluster});
     if (!options.recovery_key.empty()) add({"--recovery-key", shell_word(options.recovery_key)});
   }
+  void operator()(const DiskEncryptOptions& options) { add(options.nodes); }
   void operator()(const ResyncOptions& options) {
     add({options.node});
     if (!options.donor.empty()) add({"--from", options.donor});

@@ -165,7 +165,9 @@ void add_node_commands(const CommandGroup& group) {
                   "Without a terminal, or with --yes, keeps the applied settings.",
        .examples = {"resume sw2", "resume --all"}});
   add_selection(resume.app, resume.options.nodes);
+}
 
+void add_disk_commands(const CommandGroup& group) {
   const CommandGroup disk = group.add_parent("disk", "Manage data disks");
   auto give = disk.add<DiskGiveOptions>(
       {.name = "give",
@@ -180,6 +182,23 @@ void add_node_commands(const CommandGroup& group) {
       .add_option("--serial", give.options.serial,
                   "Confirm with the disk's serial number instead of at the prompt")
       ->option_text("SERIAL");
+
+  auto encrypt = disk.add<DiskEncryptOptions>(
+      {.name = "encrypt",
+       .summary = "Encrypt the data disks of a running cluster",
+       .details = "Set disks.encryption and run `skep up` first. One node at a time is drained and "
+                  "rebooted, overwrites its whole data disk, and copies the data from another "
+                  "member. Your own containers and volumes on that node are lost.",
+       .examples = {"disk encrypt", "disk encrypt sw2"}});
+  encrypt.app.add_option("NODE", encrypt.options.nodes, "Node names from skep.yaml (default: all)");
+
+  auto passphrase = disk.add<DiskPassphraseOptions>(
+      {.name = "passphrase",
+       .summary = "Print the recovery passphrase of a node's encrypted disk",
+       .details = "cryptsetup unlocks the disk with it on any machine. The node need not be "
+                  "reachable.",
+       .examples = {"disk passphrase sw2"}});
+  add_node(passphrase.app, passphrase.options.node);
 }
 
 }  // namespace
@@ -190,6 +209,7 @@ void add_maintain_commands(const CommandGroup& group) {
   add_rotate_command(group);
   add_operation_commands(group);
   add_node_commands(group);
+  add_disk_commands(group);
 }
 
 }  // namespace skep::coordinator

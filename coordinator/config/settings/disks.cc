@@ -10,6 +10,12 @@ std::string docker_share_text(const protocol::DiskSpec& disk) {
                                 : exact_size(disk.docker);
 }
 
+PlanValues tang_entries(const protocol::EncryptionSpec& encryption) {
+  PlanValues entries;
+  for (const auto& [url, thumbprint] : encryption.tang) entries[url] = {.text = thumbprint};
+  return entries;
+}
+
 }  // namespace
 
 Settings disk_settings(Config& config) {
@@ -78,6 +84,24 @@ Settings disk_settings(Config& config) {
            "the host has several disks without a signature, the node's `disk` must be a stable "
            "path.",
        .starter = "true also takes a disk of random bytes for an empty one"},
+      {.key = "disks.encryption",
+       .type = Type::Choice,
+       .choices = {"none", "system-disk", "tang"},
+       .member = &disk.encryption.mode,
+       .apply = ApplyBy::EncryptDisk,
+       .description =
+           "Encrypts the data disks with LUKS2, and says where a node gets its key at boot. A key "
+           "on the `system-disk` protects a data disk that is discarded. With `tang`, a stolen "
+           "machine stays locked too. It needs LVM, and so a kernel with device-mapper.",
+       .starter = "system-disk or tang encrypts the data disks"},
+      {.key = "disks.tang",
+       .type = Type::Map,
+       .entries = tang_entries(disk.encryption),
+       .description =
+           "For `encryption: tang`: maps the URL of each Tang server to the thumbprint that "
+           "`tang-show-keys` prints on it. Any one of them unlocks a disk.",
+       .examples = {"{\"http://10.0.8.5\": 9GB4K0XsXQ3r7lJm1uYw5ZcTnVd2HaEeRf6iOpL8kMs}"},
+       .schema = R"({"additionalProperties": {"type": "string"}})"},
       {.key = "disks.autodefrag",
        .type = Type::Flag,
        .member = &disk.autodefrag,

@@ -49,6 +49,7 @@ enum class ApplyBy : std::uint8_t {
   ChangeRoles,
   NextMount,
   NewDisk,
+  EncryptDisk,
   EmptyDocker,
   NewHost,
   NewMachine,

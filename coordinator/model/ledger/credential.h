@@ -28,18 +28,20 @@ enum class Credential : std::uint8_t {
   /// The private keys of all certificates, which the nodes generate. The coordinator's material is
   /// only the secret behind the tokens that change with them (policy/swarm/classic.cc).
   NodeKeys,
-  Swarm,  // Docker generates these, so the coordinator has only their version.
+  Swarm,     // Docker generates these, so the coordinator has only their version.
+  DiskKeys,  // The secret behind the recovery passphrases of encrypted disks.
 };
-constexpr protocol::EnumNames<10> enum_names(Credential) {
-  return {"engine_ca",     "consul_ca", "galera_ca",       "client_ca", "gossip_key",
-          "consul_tokens", "passwords", "coordinator_key", "node_keys", "swarm"};
+constexpr protocol::EnumNames<11> enum_names(Credential) {
+  return {"engine_ca", "consul_ca",       "galera_ca", "client_ca", "gossip_key", "consul_tokens",
+          "passwords", "coordinator_key", "node_keys", "swarm",     "disk_keys"};
 }
 
 /// The credentials that have material in the state directory.
-inline constexpr std::array kStoredCredentials{
-    Credential::EngineCa,  Credential::ConsulCa,       Credential::GaleraCa,
-    Credential::ClientCa,  Credential::GossipKey,      Credential::ConsulTokens,
-    Credential::Passwords, Credential::CoordinatorKey, Credential::NodeKeys};
+inline constexpr std::array kStoredCredentials{Credential::EngineCa,  Credential::ConsulCa,
+                                               Credential::GaleraCa,  Credential::ClientCa,
+                                               Credential::GossipKey, Credential::ConsulTokens,
+                                               Credential::Passwords, Credential::CoordinatorKey,
+                                               Credential::NodeKeys,  Credential::DiskKeys};
 
 inline constexpr std::array kTrustDomains{
     protocol::TrustDomain::Engine, protocol::TrustDomain::Consul, protocol::TrustDomain::Galera,

@@ -153,6 +153,17 @@ void fields(protocol::Is<GiveDiskParams> auto& m, auto&& f) {
   f("disk", m.disk);
 }
 
+/// Wipes the data disks of nodes one at a time, and copies the data back onto encrypted ones.
+struct EncryptParams {
+  static constexpr std::string_view kName = "disk_encrypt";
+  std::vector<NodeId> nodes{};  // Those whose disks are encrypted already are left out.
+  bool operator==(const EncryptParams&) const = default;
+};
+
+void fields(protocol::Is<EncryptParams> auto& m, auto&& f) {
+  f("nodes", m.nodes);
+}
+
 /// Gives a declared user a new generated password.
 struct RotatePasswordParams {
   static constexpr std::string_view kName = "rotate_password";
@@ -176,10 +187,12 @@ enum class RotationScope : std::uint8_t {
   Passwords,
   All,
   ClientCa,
+  DiskKeys,
 };
 
-constexpr protocol::EnumNames<8> enum_names(RotationScope) {
-  return {"certificates", "ca", "gossip", "swarm", "agent-keys", "passwords", "all", "client-ca"};
+constexpr protocol::EnumNames<9> enum_names(RotationScope) {
+  return {"certificates", "ca",  "gossip",    "swarm",    "agent-keys",
+          "passwords",    "all", "client-ca", "disk-keys"};
 }
 
 /// Replaces credentials that the cluster itself uses.
@@ -377,6 +390,6 @@ using OperationParams =
                  GiveDiskParams, SwitchoverParams, RotatePasswordParams, ResyncParams, RotateParams,
                  RestoreParams, CommandParams, RepairParams, EjectParams, AlterParams,
                  SiteSwitchParams, SitePromoteParams, SiteConfirmParams, SiteStopParams,
-                 SiteResumeParams, AddReplicaParams, RemoveReplicaParams>;
+                 SiteResumeParams, AddReplicaParams, RemoveReplicaParams, EncryptParams>;
 
 }  // namespace skep::coordinator

@@ -174,6 +174,11 @@ const protocol::GaleraFindings& NodeState::galera_findings() const {
   return findings_of(reconciler(protocol::reconciler::kGalera)).galera;
 }
 
+bool NodeState::has_encrypted_disk() const {
+  const ReconcilerStatus* partition = reconciler(protocol::reconciler::kPartition);
+  return partition != nullptr && partition->report.findings.partition.encrypted;
+}
+
 bool NodeState::is_ready(std::string_view reconciler_name) const {
   const ReconcilerStatus* status = reconciler(reconciler_name);
   return status != nullptr && is_verified(*this, *status, true);

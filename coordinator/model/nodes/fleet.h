@@ -252,6 +252,7 @@ struct NodeState {
   const protocol::SwarmFindings& swarm_findings() const;
   const protocol::NetworkFindings& network_findings() const;
   const protocol::GaleraFindings& galera_findings() const;
+  bool has_encrypted_disk() const;
   /// Returns whether the reconciler is ready according to an observation made in this run.
   bool is_ready(std::string_view reconciler_name) const;
 

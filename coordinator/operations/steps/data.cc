@@ -1,5 +1,6 @@
-// The steps that replace the data of a stopped member: in a resync, and in a restore that needs the
-// space. The member gives up its data, and then Galera gives it a full copy (SST) from a *donor*.
+// The steps that replace the data of a stopped member: in a resync, in a restore that needs the
+// space, and in the encryption of its disk. The member gives up its data, and then Galera gives it
+// a full copy (SST) from a *donor*.
 //
 // Invariant: a member gives up its data only while another one, the *keeper*, is serving and has
 // reached the seqno at which the member stopped. Otherwise the member's last transactions could be
@@ -11,13 +12,14 @@
 #include "common/reasons/operations.h"
 #include "coordinator/operations/steps/support.h"
 #include "coordinator/policy/maintenance/permit.h"
+#include "coordinator/policy/maintenance/wipe.h"
 #include "coordinator/policy/recovery/data_differences.h"
 #include "coordinator/policy/recovery/resync.h"
 
 namespace skep::coordinator::operations {
 namespace {
 
-/// The task is one rename.
+/// The task is one rename, or writes one small file.
 constexpr Duration kSetAsideStepTimeout{120'000};
 /// How long the member stays stopped for a donor that is not ready.
 constexpr Duration kDonorReadyTimeout{30'000};
@@ -118,6 +120,16 @@ Outcome set_data_aside(const StepInput& input) {
 /// Has the agent delete the data directory, once another member has all of its transactions.
 Outcome discard_data(const StepInput& input) {
   return give_up_data(input, protocol::TaskKind::DiscardData, Duration::max());
+}
+
+/// Has the agent begin to wipe the disk. The step repeats the plan's checks, which may be hours
+/// old.
+Outcome wipe_disk(const StepInput& input) {
+  if (input.node != nullptr && !is_task_assigned(input)) {
+    if (auto safe = check_can_wipe(input, *input.node); !safe)
+      return Failed{std::move(safe).error()};
+  }
+  return give_up_data(input, protocol::TaskKind::WipeDisk, kSetAsideStepTimeout);
 }
 
 /// Starts the member, whose spec allows only the chosen donor, and waits until it is serving.

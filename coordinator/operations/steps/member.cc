@@ -71,6 +71,7 @@ std::optional<RestartObstacle> check_can_return(const StepInput& input) {
   if (std::holds_alternative<ResyncParams>(input.operation.params)) kind = RestartKind::Resync;
   if (std::holds_alternative<EjectParams>(input.operation.params)) kind = RestartKind::Member;
   if (std::holds_alternative<RotateParams>(input.operation.params)) kind = RestartKind::Host;
+  if (std::holds_alternative<EncryptParams>(input.operation.params)) kind = RestartKind::Host;
   if (const auto* restart = std::get_if<RestartParams>(&input.operation.params))
     kind = restart->reboot || restart->update_packages ? RestartKind::Host : RestartKind::Member;
   return find_restart_obstacle(input, *input.node, kind);

@@ -128,6 +128,7 @@ bool concerns_old_data(const OperationParams& params) {
   return std::holds_alternative<UpgradeParams>(params) ||
          std::holds_alternative<ReconfigureParams>(params) ||
          std::holds_alternative<ResyncParams>(params) ||
+         std::holds_alternative<EncryptParams>(params) ||
          std::holds_alternative<RepairParams>(params) ||
          std::holds_alternative<CommandParams>(params) || concerns_site_role(params);
 }

@@ -71,6 +71,8 @@ PlanLine with_consequence(PlanLine line, ApplyBy apply, const std::vector<std::s
       break;
     case ApplyBy::NewDisk:
       return note("applies only to new disks");
+    case ApplyBy::EncryptDisk:
+      return note("existing disks need `skep disk encrypt`, and are never decrypted");
     case ApplyBy::EmptyDocker:
       return note("existing nodes keep theirs until `skep replace` or `skep rebuild`");
     case ApplyBy::NewSpace:

@@ -27,7 +27,8 @@ bool leaves_member_running(StepKind kind) {
 bool has_failed_by_itself(const ClusterState& state, const NodeState& node, const Step& step) {
   if (is_retiring(state, node.name) || is_detached(state, node.name)) return false;
   if (node.phase == Phase::Lost || node.phase == Phase::Absent) {
-    const bool is_rebooting = step.kind == StepKind::Reboot && step.node == node.name;
+    const bool reboots = step.kind == StepKind::Reboot || step.kind == StepKind::AwaitWipe;
+    const bool is_rebooting = reboots && step.node == node.name;
     return !is_rebooting && step.kind != StepKind::ReplaceAgentKeys;
   }
   const bool is_meant_to_run =

@@ -43,6 +43,9 @@ std::optional<Error> find_unapplied_credential(const PolicyInput& input, const N
   for (const char* reconciler : {name::kCertificates, name::kConsul, name::kSwarm, name::kGalera}) {
     if (auto error = find_unapplied_spec(node, reconciler)) return error;
   }
+  if (node.has_encrypted_disk() && is_unsettled(input.state, Credential::DiskKeys)) {
+    if (auto error = find_unapplied_spec(node, name::kEncryption)) return error;
+  }
   const auto& pending = node.reconciler(name::kCertificates)->report.findings.certificates.pending;
   if (!pending.empty() || !has_current_certificates(input, node))
     return awaiting(node, "its new certificates");
@@ -68,7 +71,9 @@ std::vector<Credential> phased_credentials(RotationScope scope) {
     case RotationScope::Passwords:
       return {Passwords, ConsulTokens};
     case RotationScope::All:
-      return {EngineCa, ConsulCa, GaleraCa, NodeKeys, GossipKey, Passwords, ConsulTokens};
+      return {EngineCa, ConsulCa, GaleraCa, NodeKeys, GossipKey, Passwords, ConsulTokens, DiskKeys};
+    case RotationScope::DiskKeys:
+      return {DiskKeys};
     case RotationScope::ClientCa:
       return {ClientCa};
     case RotationScope::Swarm:
@@ -96,7 +101,7 @@ std::optional<RotationScope> unfinished_scope(const ClusterState& state) {
   };
   const auto total = count_unsettled(All);
   if (total == 0) return std::nullopt;
-  for (const RotationScope scope : {Gossip, Passwords, Certificates, Ca}) {
+  for (const RotationScope scope : {Gossip, Passwords, DiskKeys, Certificates, Ca}) {
     if (count_unsettled(scope) == total) return scope;
   }
   return All;

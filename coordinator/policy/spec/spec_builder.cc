@@ -183,6 +183,18 @@ std::uint32_t galera_segment(const Config& config, const std::string& own_zone) 
   return segment;
 }
 
+/// Returns the cluster's secrets, oldest first. add_node_settings() derives each node's keys.
+std::vector<protocol::RecoveryKey> disk_secrets(const Facts& facts, const Keyring& keyring) {
+  const CredentialState state = credential_state(facts, Credential::DiskKeys);
+  std::vector<protocol::RecoveryKey> secrets;
+  const std::uint64_t first = state.also_accepted() ? state.oldest() : state.version;
+  for (std::uint64_t version = first; version <= state.version; ++version) {
+    const Secret& secret = keyring.get({Credential::DiskKeys, version}).secret;
+    if (!secret.empty()) secrets.push_back({.passphrase = secret});
+  }
+  return secrets;
+}
+
 void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec& spec) {
   const auto& nodes = input.config.nodes;
   const auto own = std::find_if(nodes.begin(), nodes.end(),
@@ -191,6 +203,8 @@ void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec
   if (own != nodes.end()) spec.galera.segment = galera_segment(input.config, own->zone);
   spec.disk.approved_disk = granted_disk(input.state, node.name);
   spec.node = node.name;
+  for (protocol::RecoveryKey& key : spec.disk.encryption.recovery_keys)
+    key = protocol::recovery_key(key.passphrase, node.name);
   if (node.arbitrator) spec.backup = {};
   if (!node.arbitrator) spec.live_import = build_import_spec(input);
   spec.restore = restore_spec(input.state, node.name);
@@ -331,6 +345,7 @@ NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& envi
                 .galera = config.galera,
                 .report_drift = config.report_drift};
   spec.motd = config.motd;
+  spec.disk.encryption.recovery_keys = disk_secrets(input.state.facts, environment.keyring);
   spec.backup = build_backup_spec(input, environment.provider);
   spec.packages.default_el_repository = environment.provider.el_repository;
   for (const auto& [system, version] : input.state.facts.all(fact::kEngineVersion))

@@ -127,6 +127,12 @@ std::vector<std::string> remaining_steps(const View& view, const OperationView& 
     return steps_after_restore(view, operation);
   if (std::holds_alternative<GiveDiskParams>(operation.params))
     return {"skep up  # waits until the node is serving"};
+  if (std::holds_alternative<EncryptParams>(operation.params)) {
+    return {
+        "The old data was overwritten with zeros. It may remain in snapshots of the disks, and "
+        "in the spare blocks of an SSD.",
+        "skep state export FILE  # it has the secret behind the recovery passphrases"};
+  }
   if (const auto* resync = std::get_if<ResyncParams>(&operation.params))
     return steps_after_resync(view, *resync);
   if (std::holds_alternative<RepairParams>(operation.params)) {

@@ -28,6 +28,8 @@ struct Script {
 constexpr std::array kBringUpScript{
     Script{"identity", Stage::Prepared,  200ms  },
     Script{"packages", Stage::Prepared,  5000ms },
+    Script{"partition", Stage::Prepared, 0ms },
+    Script{"encryption", Stage::Prepared, 0ms },
     Script{"certificates", Stage::Prepared, 0ms },
     Script{"engine",   Stage::Prepared,  2000ms },
     Script{"restore",  Stage::Prepared,  0ms    },
@@ -136,6 +138,10 @@ void FakeAgent::run_task() {
     if (task->job->seeds_site) task_->job->gtid = "700-7000-42";
   }
   if (task->kind == protocol::TaskKind::DiscardData && task->copy.empty()) database = {};
+  if (task->kind == protocol::TaskKind::WipeDisk && !failing_tasks.contains(task->kind)) {
+    database = {};
+    encrypted = !endless_wipe;
+  }
   if (task->checksums) task_->checksums = read_page(*task->checksums, tables);
   if (task->checksums && task->checksums->source_reader == node_) {
     if (source_tables) {
@@ -276,6 +282,7 @@ std::string FakeAgent::outcome(ScriptedReconciler& reconciler, Tick now,
                           signing_request ? signing_request() : fake_request(key)});
     }
   }
+  if (reconciler.name == "partition") reconciler.findings.partition.encrypted = encrypted;
   if (reconciler.name == "restore") {
     follow_restore();
     reconciler.findings.restore = {staged ? staged->uuid : ""};
@@ -547,6 +554,7 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
   health.live_import = live_import;
   health.preconditions = preconditions;
   health.outcomes = outcomes;
+  health.set_aside = reported_copies;
   health.disk_percent = {{"system", 10}};
   if (spec_ && !spec_->down) health.routing = route(all);
   if (cluster_.reports_roles && spec_) {

@@ -139,6 +139,9 @@ class FakeAgent {
   std::set<protocol::TaskKind> endless_tasks;
   /// Tasks of these kinds fail. All others succeed at once.
   std::set<protocol::TaskKind> failing_tasks;
+  bool encrypted = false;     // The data disk is.
+  bool endless_wipe = false;  // It does not become so after a wipe.
+  std::vector<protocol::SetAsideData> reported_copies;
   protocol::Outcomes outcomes;
   protocol::PreconditionStatus preconditions;
   std::vector<protocol::TaskKind> tasks_run;

@@ -166,6 +166,8 @@ TEST_F(EditorSchemaTest, SuggestsOnlyValidValues) {
     for (const Json& value : suggestions(key)) {
       Json file = file_with(key, value);
       file["softlayer"]["trust_first_use"] = true;  // For `ssh_over: public`.
+      if (key.name == "disks.tang") file["disks"]["encryption"] = "tang";
+      if (value == "tang") file["disks"]["tang"]["http://a"] = std::string(43, 'a');
       EXPECT_EQ(errors_about(key.name, file) + schema.violations(file), "") << key.name;
     }
   }

@@ -75,6 +75,8 @@ std::string describe_change(ApplyBy apply) {
       return "applies from the next reboot";
     case ApplyBy::NewDisk:
       return "applies only to new disks";
+    case ApplyBy::EncryptDisk:
+      return "applies to new disks; existing ones need `skep disk encrypt`";
     case ApplyBy::NewSpace:
       return "applies only to new or enlarged disks";
     case ApplyBy::EmptyDocker:

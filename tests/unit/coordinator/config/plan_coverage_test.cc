@@ -65,6 +65,7 @@ backup: {repository: 'rest:https://h/', prune: {environment_file: a}}
 const std::map<std::string, std::string> kPatches{
     {"host_keys", "host_keys: {10.0.8.11: " + kHostKey + "}\nssh: null\nauto_replace: null"},
     {"ssh.jump_host.host_key", "ssh: {jump_host: {host_key: " + kHostKey + "}}"},
+    {"disks.tang", "disks: {encryption: tang, tang: {'http://a': " + std::string(43, 'a') + "}}"},
     {"nodes.*.address", "nodes: [{name: app, address: 10.0.8.12}]"},
     {"nodes.*.zone", "nodes: [{name: app, zone: a}, {name: sw2, zone: b}, {name: sw3, zone: c}]"},
     {"network.public_subnet", "network: {public_subnet: true, subnet: 198.51.0.0/24}"},

@@ -136,7 +136,8 @@ struct Case {
 // GiveDiskParams and CommandParams are not listed, because their steps wait for no node.
 // Neither do the steps that change a site's role or its following (site_test.cc).
 // pairing_test.cc loses a node while a replica is added.
-static_assert(std::variant_size_v<OperationParams> == 22, "add the new kind of operation below");
+// encrypt_test.cc loses one while its disk is wiped.
+static_assert(std::variant_size_v<OperationParams> == 23, "add the new kind of operation below");
 
 const Case kCases[] = {
     {"reboot",
