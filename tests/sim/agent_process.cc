@@ -42,6 +42,7 @@ bool is_read_only(const RunTool& tool) {
       "stat",       "systemctl", "timedatectl", "uname",    "vgs",       "xfs_info"};
   const std::string& first = tool.argv.size() > 1 ? tool.argv[1] : tool.argv[0];
   if (first == "reboot") return false;
+  if (first == "luksDump") return true;
   if (tool.argv[0] == "nsenter") return tool.input.empty();
   if (tool.argv[0] == "nft") return tool.argv.back() == "ruleset";
   static constexpr std::string_view kReadOnlyArguments[]{

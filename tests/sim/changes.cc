@@ -170,6 +170,26 @@ Command give_offered_disk(World& world) {
   return std::nullopt;
 }
 
+bool can_encrypt(const World& world) {
+  const auto has_own_kernel = [](const auto& entry) {
+    return entry.second->host().kind() != HostKind::Container;
+  };
+  const Config& config = world.config.intended;
+  return config.nodes.size() >= 3 && config.disk.layout != protocol::Layout::Plain &&
+         std::ranges::all_of(world.datacenter.machines(), has_own_kernel);
+}
+
+Command enable_encryption(World& world) {
+  if (can_encrypt(world))
+    world.config.intended.disk.encryption.mode = protocol::Encryption::SystemDisk;
+  return up();
+}
+
+Command encrypt_disks(World& world) {
+  if (!can_encrypt(world)) return std::nullopt;
+  return operate(world, EncryptParams{current_machines(world)});
+}
+
 Command switch_writer(World& world) {
   return operate(world, SwitchoverParams{});
 }
@@ -247,7 +267,7 @@ constexpr auto kFails = OperationState::Failed;
 // CommandParams, RepairParams and AlterParams are not listed: they stop no member, and their work
 // is on rows, which are not modeled.
 // Neither are those of `skep replica`, because the simulated MariaDB knows nothing of sites.
-static_assert(std::variant_size_v<OperationParams> == 22, "add the new kind of operation below");
+static_assert(std::variant_size_v<OperationParams> == 23, "add the new kind of operation below");
 
 constexpr Change kChanges[] = {
     {"restart", RestartParams::kName, Fault::RestartAsked, restart, Impact::RestartsAll},
@@ -305,6 +325,12 @@ constexpr Change kChanges[] = {
      .fault = Fault::RotationAsked,
      .prepare = finish_client_ca,
      .follows = "rotate-client-ca"},
+    {"enable-encryption", "", std::nullopt, enable_encryption},
+    {.name = "encrypt",
+     .kind = EncryptParams::kName,
+     .prepare = encrypt_disks,
+     .impact = Impact::RebootsAll,
+     .follows = "enable-encryption"},
     {"rebuild", "", Fault::TakenDown, rebuild, Impact::RebuildsAll},
     {"power-cut", "", std::nullopt, cut_all_power, Impact::RebootsAll},
     {"give-disk", GiveDiskParams::kName, std::nullopt, give_offered_disk, Impact::None, kSucceeds,

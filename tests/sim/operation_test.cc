@@ -199,7 +199,9 @@ class OperationTest {
   /// Returns the result of the only operation.
   OperationState check_ledger() {
     std::vector<Operation> finished = skep_.ledger().get(fact::kFinishedOperations);
-    if (!change_.follows.empty() && !finished.empty()) finished.erase(finished.begin());
+    const Change* first = find_change(change_.follows);
+    if (first != nullptr && !first->kind.empty() && !finished.empty())
+      finished.erase(finished.begin());
     require(skep_.current_operation() == nullptr, "the operation has not ended");
     require(!skep_.ledger().has(fact::kRebuilding), "the rebuild has not ended");
     require(finished.size() == (change_.kind.empty() ? 0U : 1U),

@@ -588,6 +588,7 @@ EffectResult SimMachine::run_tool(const RunTool& tool) {
 }
 
 void SimMachine::forget_erased_state(const RunTool& tool) {
+  if (tool.argv[0] == "blkdiscard" && contains(tool.argv, "0")) docker_.replace_machine();
   if (tool.argv[0] != "rm") return;
   if (tool.argv.back() == kConsulDataPath) cluster_.consul.forget_erased_state();
   if (tool.argv.back() != kDockerStateFile) return;

@@ -30,6 +30,8 @@ class HostModel {
   HostModel(const NodeId& node, HostKind kind, SpareDisk spare);
 
   void power_cut();
+  HostKind kind() const { return kind_; }
+
   /// Resets the host to a new one of the same kind, with a different disk serial number.
   void replace_hardware();
 
