@@ -50,6 +50,7 @@ nav:
           - Hosts from OpenTofu or a script: hosts-from.md
           - checking.md
           - disks.md
+          - encryption.md
           - firewall.md
           - Docker: docker.md
           - images.md
