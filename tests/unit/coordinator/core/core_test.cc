@@ -418,6 +418,7 @@ TEST_F(CoreTest, LastUsableMemberGetsNoPermit) {
 }
 
 TEST_F(CoreTest, ABrokenOverlayHoldsBackOnlyRestartsThatCannotRepairIt) {
+  harness.cluster.reports_roles = true;
   harness.up();
   harness.agent(2).preconditions.unmet = {
       {.reason = Reason::GaleraPortsBlocked, .prevents = protocol::Prevents::Restart}};
