@@ -4,7 +4,8 @@
 // gives up its data as in a resync, wipes the disk, and then comes up as with a new one. All nodes
 // try the tools and the Tang servers first, so that none finds out only when its disk is empty.
 //
-// An abort needs no unwinding. Once WipeDisk has run, the agent finishes the work by itself.
+// An abort needs no unwinding. Once WipeDisk has run, the agent continues by itself. It needs a
+// coordinator only for the recovery passphrase, which comes with any spec.
 
 #include "common/explanation.h"
 #include "common/reasons/storage.h"

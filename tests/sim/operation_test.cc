@@ -62,7 +62,9 @@ class OperationTest {
       require_none(describe_wrong_impact(world_, before, change_.impact));
       if (world_.requires_primary) check_writer_moves(writer_version() - first_version);
     }
-    if (!change_.needs_up) {
+    // A wiped node gets its recovery passphrase from the coordinator, which an abort ends.
+    const bool awaits_passphrase = aborted_ && change_.kind == EncryptParams::kName;
+    if (!change_.needs_up && !awaits_passphrase) {
       require(world_.run_until([this] { return world_.is_serving(); }, now() + kRejoinTimeout),
               "a member did not return after the operation");
     }
