@@ -1,5 +1,7 @@
 #include "tests/fakes/cluster_host.h"
 
+#include <fmt/format.h>
+
 #include "agent/effects/results.h"
 #include "tests/fakes/fake_certificates.h"
 
@@ -124,12 +126,13 @@ EffectResult ClusterHost::run(const RunTool& tool) {
     return ToolResult{};
   }
   if (argv[0] == "systemctl") {
-    const bool reload = at(files, kDropIn) != loaded_drop_in_;
-    return ToolResult{.status = 0,
-                      .out =
-                          "ExecStart={ path=/usr/sbin/dockerd ; argv[]=/usr/sbin/dockerd ; }\n"
-                          "NeedDaemonReload=" +
-                          std::string(reload ? "yes" : "no") + "\n"};
+    // As with a stopped unit, only a drop-in that systemd has read before can be out of date.
+    const bool is_known = !loaded_drop_in_.empty();
+    const bool reload = is_known && at(files, kDropIn) != loaded_drop_in_;
+    return ToolResult{
+        .out = fmt::format("ExecStart={{ path=/usr/sbin/dockerd ; argv[]=/usr/sbin/dockerd ; }}\n"
+                           "NeedDaemonReload={}\nDropInPaths={}\n",
+                           reload ? "yes" : "no", is_known ? kDropIn : "")};
   }
   if (argv[0] == "findmnt") {
     return mounted.empty() ? ToolResult{.status = 1}

@@ -257,10 +257,10 @@ std::optional<EffectResult> HostModel::run(const RunTool& tool) {
   if (name == "systemctl" && tool.argv[1] == "show") {
     if (!host_.units.contains("docker.service")) return ToolResult{.out = "NeedDaemonReload=no\n"};
     const bool reload = host_.files.text(kDropIn).value_or("") != loaded_drop_in_;
-    return ToolResult{.out =
-                          "ExecStart={ path=/usr/sbin/dockerd ; argv[]=/usr/sbin/dockerd ; }\n"
-                          "NeedDaemonReload=" +
-                          std::string(reload ? "yes" : "no") + "\n"};
+    return ToolResult{
+        .out = fmt::format("ExecStart={{ path=/usr/sbin/dockerd ; argv[]=/usr/sbin/dockerd ; }}\n"
+                           "NeedDaemonReload={}\nDropInPaths={}\n",
+                           reload ? "yes" : "no", loaded_drop_in_.empty() ? "" : kDropIn)};
   }
   return std::nullopt;
 }

@@ -23,8 +23,8 @@ std::vector<Effect> probes(const std::string& docker_path) {
       ReadFile{.path = paths.working},
       ReadFile{.path = paths.rejected},
       ReadFile{.path = paths.reloaded},
-      RunTool{
-          .argv = {"systemctl", "show", "docker.service", "--property=ExecStart,NeedDaemonReload"}},
+      RunTool{.argv = {"systemctl", "show", "docker.service",
+                       "--property=ExecStart,NeedDaemonReload,DropInPaths"}},
       InspectUnit{.unit = "docker.service"},
       InspectUnit{.unit = "docker.socket"},
       RunTool{.argv = {"findmnt", "--noheadings", "--output", "FSTYPE", docker_path}},
@@ -48,7 +48,10 @@ Result<Facts> read(std::span<const EffectResult> results) {
   auto properties = tool_output(results[next++]);
   if (!properties) return std::move(properties).error().within("docker.service");
   facts.program = text_between(*properties, "path=", " ;");
-  facts.needs_reload = properties->find("NeedDaemonReload=yes") != std::string::npos;
+  // For a unit that is stopped and disabled, NeedDaemonReload can miss a new drop-in directory.
+  const bool is_overlooked =
+      facts.drop_in && !facts.program.empty() && !contains(*properties, Paths{}.drop_in);
+  facts.needs_reload = is_overlooked || contains(*properties, "NeedDaemonReload=yes");
   ASSIGN_OR_RETURN(facts.service, as<UnitStatus>(results[next++]));
   ASSIGN_OR_RETURN(facts.socket, as<UnitStatus>(results[next++]));
   auto mounted = as<ToolResult>(results[next++]);
