@@ -170,7 +170,6 @@ std::optional<ToolResult> FakeHost::run_builtin(const RunTool& tool, bool interr
   }
   if (argv[0] == "busctl") return ToolResult{.out = "s \"" + manager_mode + "\"\n"};
   if (argv[0] == "chronyc") return ToolResult{.out = tracking};
-  if (argv[0] == "timedatectl") return ToolResult{.out = timesync};
   return run_user_tool(files, tool);
 }
 

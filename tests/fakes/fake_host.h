@@ -62,7 +62,6 @@ class FakeHost {
   std::string running_name = "localhost";
   std::string manager_mode = "default";  // NetworkManager's DNS mode.
   std::string tracking;                  // The output of `chronyc -c tracking`.
-  std::string timesync;                  // The output of `timedatectl timesync-status`.
 
   std::function<agent::EffectResult(const agent::CallDocker&)> docker;
   std::function<agent::EffectResult(const agent::CallConsul&)> consul;

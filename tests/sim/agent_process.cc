@@ -36,10 +36,10 @@ bool outlives_the_agent(const Effect& effect) {
 
 bool is_read_only(const RunTool& tool) {
   static constexpr std::string_view kReadOnlyTools[]{
-      "busctl",     "chronyc",   "df",          "docker",   "du",        "dpkg-query",
-      "find",       "findmnt",   "getent",      "iptables", "lsblk",     "lvs",
-      "mountpoint", "pidof",     "pvs",         "readlink", "sha256sum", "ss",
-      "stat",       "systemctl", "timedatectl", "uname",    "vgs",       "xfs_info"};
+      "busctl",     "chronyc",   "df",     "docker",   "du",        "dpkg-query",
+      "find",       "findmnt",   "getent", "iptables", "lsblk",     "lvs",
+      "mountpoint", "pidof",     "pvs",    "readlink", "sha256sum", "ss",
+      "stat",       "systemctl", "uname",  "vgs",      "xfs_info"};
   const std::string& first = tool.argv.size() > 1 ? tool.argv[1] : tool.argv[0];
   if (first == "reboot") return false;
   if (first == "luksDump") return true;

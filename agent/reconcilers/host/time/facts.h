@@ -41,9 +41,5 @@ Result<Facts> read(std::span<const EffectResult> results);
 /// Returns the offset from `chronyc -c tracking`, or nullopt if chrony is not synchronized. Fails
 /// with Code::Corrupt on malformed output.
 Result<std::optional<Duration>> parse_tracking(std::string_view csv);
-/// Returns the offset from `timedatectl timesync-status`, or nullopt if no server has responded.
-std::optional<Duration> parse_timesync(std::string_view text);
-/// Parses a systemd time span such as "+1.234ms" or "-1min 3.2s". Returns nullopt if malformed.
-std::optional<Duration> parse_systemd_time(std::string_view text);
 
 }  // namespace skep::agent::time

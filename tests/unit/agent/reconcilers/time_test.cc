@@ -43,10 +43,16 @@ TEST_F(TimeTest, WaitsForATimeServer) {
   EXPECT_EQ(std::get<Wait>(*outcome).reason, Reason::NoTimeSource);
 }
 
-TEST_F(TimeTest, WaitsForAClockThatIsFarOff) {
+TEST_F(TimeTest, WaitsUntilTimesyncdHasSetTheClock) {
   host->units.clear();
   host->units["systemd-timesyncd.service"] = {"loaded", "active", true};
-  host->timesync = "       Server: 10.77.0.1\n       Offset: -1min 3.2s\n";
+  EXPECT_EQ(std::get<Wait>(run<TimeReconciler>().value()).reason, Reason::NoTimeSource);
+  host->files.put("/run/systemd/timesync/synchronized", "");
+  EXPECT_FALSE(std::holds_alternative<Wait>(run<TimeReconciler>().value()));
+}
+
+TEST_F(TimeTest, WaitsForAClockThatIsFarOff) {
+  host->tracking = "0A4D0001,10.77.0.1,3,1.0,-63.2,0,0,0,0,0,0,0,64.0,Normal\n";
   const auto outcome = run<TimeReconciler>();
   ASSERT_TRUE(outcome);
   EXPECT_THAT(std::get<Wait>(*outcome).message, HasSubstr("-63200 ms off"));
@@ -94,22 +100,6 @@ TEST_F(TimeTest, ConvergesAfterAnyPowerCut) {
     bare.units["chrony.service"] = {"loaded", "inactive", true};
     bare.tracking = kTracking;
   });
-}
-
-TEST(TimeFacts, ParsesSystemdTimeSpans) {
-  EXPECT_EQ(parse_systemd_time("+1.234ms"), Duration(1));
-  EXPECT_EQ(parse_systemd_time(" -870us"), Duration(-1));
-  EXPECT_EQ(parse_systemd_time("+2min 1.5s"), Duration(121'500));
-  EXPECT_EQ(parse_systemd_time("0"), Duration(0));
-  EXPECT_EQ(parse_systemd_time("+5"), std::nullopt);
-  EXPECT_EQ(parse_systemd_time("n/a"), std::nullopt);
-  EXPECT_EQ(parse_systemd_time("+1parsec"), std::nullopt);
-  EXPECT_EQ(parse_systemd_time(""), std::nullopt);
-}
-
-TEST(TimeFacts, ReadsNoOffsetBeforeTheFirstPacket) {
-  EXPECT_EQ(parse_timesync("Server: n/a\nPacket count: 0\n"), std::nullopt);
-  EXPECT_EQ(parse_timesync("  Offset: +250us\n  Delay: 1ms\n"), Duration(0));
 }
 
 }  // namespace time_test
