@@ -41,12 +41,15 @@ Result<void> sync_directory(const std::string& directory) {
   return {};
 }
 
-/// A new file gets its directory's SELinux label, which the programs that maintain the old file may
-/// not be allowed to write. Does nothing if the old file has no label or the policy forbids it.
-void copy_security_label(const std::string& from, int to) {
+/// Gives `to` the SELinux label of the file `path`, or of its directory if there is no such file.
+/// The policy would choose a label for a service's files, which their readers may not be allowed to
+/// open. Does nothing if there is no label or the policy forbids it.
+void copy_security_label(const std::string& path, int to) {
   constexpr const char* kAttribute = "security.selinux";
   std::array<char, 1024> label;
-  const ssize_t size = ::lgetxattr(from.c_str(), kAttribute, label.data(), label.size());
+  ssize_t size = ::lgetxattr(path.c_str(), kAttribute, label.data(), label.size());
+  if (size < 0 && errno == ENOENT)
+    size = ::getxattr(parent_directory(path).c_str(), kAttribute, label.data(), label.size());
   if (size > 0) ::fsetxattr(to, kAttribute, label.data(), static_cast<std::size_t>(size), 0);
 }
 
