@@ -21,7 +21,7 @@ bool blames_environment(const std::string& text) {
       "no space left", "error 28",         "permission denied", "read-only",
       "allocate",      "out of memory",    "too many open",     "unable to lock",
       "can't lock",    "unknown variable", "unknown option",    "error while setting value",
-      "ssl",           "shared library",   "time zone"};
+      "ssl",           "shared library",   "time zone",         "cannot map"};
   return std::ranges::any_of(kSigns, [&](const char* sign) { return contains(text, sign); });
 }
 

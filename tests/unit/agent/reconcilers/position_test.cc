@@ -298,6 +298,13 @@ TEST(CorruptionTest, AFailedSystemCallIsNoDamageIfItsErrnoBlamesTheHost) {
   EXPECT_NE(damage("2"), "") << "a file is missing";
 }
 
+TEST(CorruptionTest, ALackOfAddressSpaceIsNoDamage) {
+  const std::vector<std::string> log{
+      "skep-db-start: refused: no position could be recovered from /var/lib/mysql: InnoDB: "
+      "Cannot map innodb_buffer_pool_size_max=8388608m"};
+  EXPECT_EQ(datadir::find_corruption(log), "");
+}
+
 // Regression: a disk that was full for 4 s kept a cluster down until the next `skep up`.
 TEST_F(PositionTest, FullDiskIsRetryable) {
   Facts facts{};
