@@ -12,6 +12,8 @@
 namespace skep::sim {
 namespace {
 
+constexpr const char* kNotSynchronized = "00000000,,0,0.0,0,0,0,0,0,0,1,1,0.0,Not synchronised\n";
+
 using agent::RunTool;
 
 constexpr const char* kDpkgJournal = "/var/lib/dpkg/updates/0001";
@@ -242,9 +244,7 @@ const std::array kHostQuirks{
     // Clocks.
     Quirk{.name = "no time service",
           .apply =
-              [](const QuirkTarget& target) {
-                target.host.system().units.erase("systemd-timesyncd.service");
-              },
+              [](const QuirkTarget& target) { target.host.system().units.erase("chrony.service"); },
           .reasons = {Reason::NoTimeService},
           .fix =
               [](const QuirkTarget& target) {
@@ -253,16 +253,16 @@ const std::array kHostQuirks{
     Quirk{.name = "a time service that is stopped",
           .apply =
               [](const QuirkTarget& target) {
-                target.host.system().units["systemd-timesyncd.service"] = {"loaded", "inactive",
-                                                                           false};
+                target.host.system().units["chrony.service"] = {"loaded", "inactive", false};
               }},
     Quirk{.name = "a time server behind a firewall",
-          .apply = [](const QuirkTarget& target) { target.host.system().timesync.clear(); },
+          .apply =
+              [](const QuirkTarget& target) { target.host.system().tracking = kNotSynchronized; },
           .reasons = {Reason::NoTimeSource},
           .fix =
               [](const QuirkTarget& target) {
                 // Do not undo a clock jump that was injected in the meantime.
-                if (target.host.system().timesync.empty())
+                if (target.host.system().tracking == kNotSynchronized)
                   target.host.set_clock_offset(Duration(0));
               }},
 };

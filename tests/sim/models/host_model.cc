@@ -32,7 +32,7 @@ HostModel::HostModel(const NodeId& node, HostKind kind, SpareDisk spare)
     : node_(node), kind_(kind), spare_(spare) {
   host_.disks.add(kSpareDevice, gib(8), "SK-" + node.value);
   if (spare == SpareDisk::HoldsFileSystem) put_foreign_data();
-  host_.units["systemd-timesyncd.service"] = {"loaded", "active", true};
+  host_.units["chrony.service"] = {"loaded", "active", true};
   set_clock_offset(Duration(1));
   // Containers have no initramfs.
   if (kind == HostKind::Vm) host_.files.put(kInitramfs, "update_initramfs=yes\n");
@@ -51,7 +51,7 @@ void HostModel::install_el(const std::string& id, const std::string& version) {
   host_.packages.rpm = true;
   host_.packages.install("util-linux");
   host_.files.remove(kInitramfs);
-  host_.units.erase("systemd-timesyncd.service");
+  host_.units.erase("chrony.service");
   host_.units["chronyd.service"] = {"loaded", "active", true};
 }
 
@@ -161,7 +161,6 @@ std::string HostModel::edit_by_hand(Rng& rng) {
 }
 
 void HostModel::set_clock_offset(Duration offset) {
-  host_.timesync = "Offset: " + std::to_string(offset.count()) + "ms\n";
   const double seconds = static_cast<double>(offset.count()) / 1000;
   host_.tracking = "C0000235,192.0.2.123,3,1700000000.0," + std::to_string(seconds) +
                    ",0,0,0,0,0,0,0,64.0,Normal\n";

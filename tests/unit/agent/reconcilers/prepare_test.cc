@@ -25,7 +25,7 @@ template <typename... Each>
 int cut_all(List<Each...> /*reconcilers*/, const Context& context) {
   return support::check_power_cuts<Each...>(context, [](fakes::FakeHost& host) {
     host.units["systemd-timesyncd.service"] = {"loaded", "active", true};
-    host.timesync = "Offset: +1.2ms\n";
+    host.files.put("/run/systemd/timesync/synchronized", "");
   });
 }
 
