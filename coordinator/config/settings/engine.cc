@@ -37,13 +37,16 @@ Settings engine_settings(Config& config) {
        .description =
            "Docker's version, such as 27.5.1, or a series, such as 27. A map such as {el9: 27, "
            "debian13: 26} sets it for each system. Nodes with another version change one at a "
-           "time. By default, the first nodes get the newest version, and later nodes get the "
+           "time. Without it, the first nodes get the newest version, and later nodes get the "
            "same one.",
        .examples = {"27.5.1", "{el9: 27, debian13: 26}"},
        .schema = R"({
            "type": ["string", "number", "object"],
            "additionalProperties": {"type": ["string", "number"]}})",
-       .starter = "by default later nodes get what the first ones got"},
+       .starter = "the newest series that Skep has been tested with",
+       // Debian and Ubuntu each have one series, and docker-ce for EL 7 has ended with 26. The
+       // playground has its own packages.
+       .initial = config.capabilities.on_this_computer ? nullptr : "{el8: 29, el9: 29, el10: 29}"},
       {.key = "engine.repository",
        .type = Type::Text,
        .shown = config.packages.engine_repository,

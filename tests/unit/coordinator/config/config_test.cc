@@ -403,10 +403,21 @@ TEST(ConfigTest, EnterpriseLinuxGuestsUseXfs) {
   EXPECT_EQ(parse_config("f", kGuests).config.disk.file_system, FileSystem::Automatic);
 }
 
+TEST(ConfigTest, NewClustersGetTheDockerThatWasTested) {
+  const auto version = [](const std::string& text, const char* system) {
+    return protocol::version_for(parse_config("f", text).config.packages.engine_versions, system);
+  };
+  const std::string starter = starter_config(provider_type("softlayer"), "vega");
+  EXPECT_EQ(version(starter, "el9"), "29");
+  EXPECT_EQ(version(starter, "debian13"), "");
+  EXPECT_EQ(version(kGuests, "el9"), "") << "an existing file keeps its meaning";
+}
+
 TEST(ConfigTest, StorageDriverSettlesTheDiskOrConflictsWithIt) {
-  const auto with_driver = [](const std::string& rest, const char* provider = "local") {
-    return parse_config("f", starter_config(provider_type(provider), "vega") +
-                                 "engine: {storage_driver: " + rest + "}\n");
+  const std::string local = starter_config(provider_type("local"), "vega");
+  const auto with_driver = [&](const std::string& rest, const char* cluster = nullptr) {
+    return parse_config("f",
+                        (cluster ? cluster : local) + "engine: {storage_driver: " + rest + "}\n");
   };
   EXPECT_EQ(with_driver("devicemapper").config.disk.layout, protocol::Layout::Lvm);
   EXPECT_EQ(with_driver("overlay2").config.disk.file_system, protocol::FileSystem::Xfs);
@@ -414,7 +425,7 @@ TEST(ConfigTest, StorageDriverSettlesTheDiskOrConflictsWithIt) {
   for (const ParsedConfig& parsed :
        {with_driver("aufs"), with_driver("devicemapper, version: 25"),
         with_driver("devicemapper}\ndisks: {layout: plain"),
-        with_driver("btrfs}\ndisks: {file_system: xfs"), with_driver("btrfs", "softlayer")}) {
+        with_driver("btrfs}\ndisks: {file_system: xfs"), with_driver("btrfs", kGuests)}) {
     ASSERT_EQ(parsed.errors.size(), 1U);
     EXPECT_EQ(parsed.errors[0].key, "engine.storage_driver");
   }
