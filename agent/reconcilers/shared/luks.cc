@@ -52,9 +52,10 @@ RunTool cryptsetup(std::vector<std::string> arguments, const Secret& secret) {
 
 RunTool with_clevis(std::vector<std::string> argv, const Secret& input) {
   // Clevis saves the header in a temporary file. On a disk, that copy would outlive a rotation.
+  // SELinux confines cryptsetup together with LVM, and lets it write nowhere else in /run.
   return {.argv = std::move(argv),
           .input = input.reveal(),
-          .environment = {{"TMPDIR", "/run"}},
+          .environment = {{"TMPDIR", "/run/lvm"}},
           .timeout = kClevisTimeout};
 }
 

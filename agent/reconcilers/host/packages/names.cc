@@ -49,7 +49,10 @@ Names encryption_packages(const Context& context, Backend backend) {
   const protocol::Encryption mode = context.spec.disk.encryption.mode;
   Names names;
   if (mode != protocol::Encryption::None) names.emplace_back(kLuks.package(backend));
-  if (mode == protocol::Encryption::Tang) names.emplace_back(kClevis.package(backend));
+  if (mode == protocol::Encryption::Tang) {
+    names.emplace_back(kClevis.package(backend));
+    names.emplace_back(kLvm.package(backend));  // It creates Clevis's temporary directory.
+  }
   return names;
 }
 
