@@ -4,13 +4,15 @@
 //
 // Appends the ID of every acknowledged commit to the file ACKNOWLEDGED. A commit whose reply is
 // lost may or may not exist, and is not listed. Uses the tables bank.account(id, amount) and
-// bank.move(id), and prints "N acknowledged, M refused".
+// bank.move(id), and prints "N acknowledged, M refused". Each client pauses for BANK_PAUSE_MS after
+// a transfer, if the environment has that variable.
 
 #include <mysql.h>
 
 #include <atomic>
 #include <chrono>
 #include <cstdio>
+#include <cstdlib>
 #include <fstream>
 #include <memory>
 #include <mutex>
@@ -35,6 +37,7 @@ struct Bank {
   std::string password;
   std::string ca_file;
   std::chrono::steady_clock::time_point deadline;
+  std::chrono::milliseconds pause{0};
   std::mutex mutex;
   std::ofstream acknowledged;
   std::atomic<int> commits{0};
@@ -97,6 +100,7 @@ void run_client(Bank& bank, int number, unsigned seed) {
       ++bank.refused;
       connection.reset();  // Closing the connection rolls the transaction back.
     }
+    std::this_thread::sleep_for(bank.pause);
     // Switch members from time to time, even without a failure.
     if (n % 50 == number) connection.reset();
   }
@@ -112,6 +116,8 @@ int main(int argc, char** argv) {
   }
   Bank bank;
   bank.deadline = std::chrono::steady_clock::now() + std::chrono::seconds(std::stoi(argv[1]));
+  if (const char* pause = std::getenv("BANK_PAUSE_MS"))
+    bank.pause = std::chrono::milliseconds(std::stoi(pause));
   std::ifstream(argv[4]) >> bank.password;
   bank.acknowledged.open(argv[5], std::ios::app);
   bank.ca_file = argv[6];
