@@ -24,8 +24,8 @@ using HostReconcilers =
 template <typename... Each>
 int cut_all(List<Each...> /*reconcilers*/, const Context& context) {
   return support::check_power_cuts<Each...>(context, [](fakes::FakeHost& host) {
-    host.units["systemd-timesyncd.service"] = {"loaded", "active", true};
-    host.files.put("/run/systemd/timesync/synchronized", "");
+    host.units["chrony.service"] = {"loaded", "active", true};
+    host.tracking = "0A4D0001,10.77.0.1,3,1.0,0.0012,0,0,0,0,0,0,0,64.0,Normal\n";
   });
 }
 

@@ -414,18 +414,19 @@ TEST(ConfigTest, NewClustersGetTheDockerThatWasTested) {
 }
 
 TEST(ConfigTest, StorageDriverSettlesTheDiskOrConflictsWithIt) {
-  const std::string local = starter_config(provider_type("local"), "vega");
-  const auto with_driver = [&](const std::string& rest, const char* cluster = nullptr) {
-    return parse_config("f",
-                        (cluster ? cluster : local) + "engine: {storage_driver: " + rest + "}\n");
+  const auto with_driver = [](const std::string& rest) {
+    return parse_config("f", starter_config(provider_type("local"), "vega") +
+                                 "engine: {storage_driver: " + rest + "}\n");
   };
+  std::string on_el = starter_config(provider_type("softlayer"), "vega");
+  on_el.insert(on_el.find("  version: {el8"), "  storage_driver: btrfs\n");
   EXPECT_EQ(with_driver("devicemapper").config.disk.layout, protocol::Layout::Lvm);
   EXPECT_EQ(with_driver("overlay2").config.disk.file_system, protocol::FileSystem::Xfs);
   EXPECT_TRUE(with_driver("devicemapper, version: 24.0.9").errors.empty());
   for (const ParsedConfig& parsed :
        {with_driver("aufs"), with_driver("devicemapper, version: 25"),
         with_driver("devicemapper}\ndisks: {layout: plain"),
-        with_driver("btrfs}\ndisks: {file_system: xfs"), with_driver("btrfs", kGuests)}) {
+        with_driver("btrfs}\ndisks: {file_system: xfs"), parse_config("f", on_el)}) {
     ASSERT_EQ(parsed.errors.size(), 1U);
     EXPECT_EQ(parsed.errors[0].key, "engine.storage_driver");
   }
