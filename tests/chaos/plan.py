@@ -21,6 +21,7 @@ TARGET_WEIGHTS = {
     targets.Host: 7,
     targets.Turmoil: 7,
     targets.RepositoryFile: 4,
+    targets.Clock: 4,
     targets.RepositoryServer: 3,
     targets.Coordinator: 3,
     targets.ProxyPorts: 2,

@@ -10,6 +10,7 @@ import contextlib
 import fcntl
 import os
 import pathlib
+import shutil
 import signal
 import socket
 import subprocess
@@ -26,6 +27,7 @@ from timeline import log, sleep, wait_for
 FIFREEZE, FITHAW = 0xC0045877, 0xC0045878  # linux/fs.h
 TCP_REPAIR = 19  # linux/tcp.h
 BLOCK = 4096  # Bytes.
+FAKETIME = "*/faketime/libfaketimeMT.so.1"  # In /usr/lib.
 
 
 class Target:
@@ -127,10 +129,26 @@ def without_power(cluster, machines):
 
 class Host(Target):
     names = ("machine",)
-    manners = ("killed", "frozen", "slow", "flapping")
+    manners = ("killed", "frozen", "slow", "flapping", "readdressed")
 
     def killed(self):
         return without_power(self.cluster, [self.machine])
+
+    @contextlib.contextmanager
+    def readdressed(self):
+        """It boots with another address, as after a new DHCP lease, and later with its own."""
+        lease = "/etc/systemd/network/05-lease.network"
+        address = self.machine.address.rpartition(".")[0] + ".77/24"
+        self.machine.path(lease).write_text(f"[Match]\nName=host0\n[Network]\nAddress={address}\n")
+        with self.killed():
+            pass
+        try:
+            yield
+        finally:
+            with contextlib.suppress(Absent):
+                self.machine.path(lease).unlink(missing_ok=True)
+                with self.killed():
+                    pass
 
     @contextlib.contextmanager
     def frozen(self):
@@ -151,6 +169,47 @@ class Host(Target):
 class ReplicaHost(Host):
     names = ("replica's machine",)
     on_a_node = False
+
+
+class Clock(Target):
+    """Machines share the computer's clock, so libfaketime changes it for Skep's programs only."""
+
+    names = ("clock",)
+    manners = ("ahead", "behind")
+    LIBRARY = "/run/libfaketime.so"
+
+    def ahead(self):
+        return self._stepped("+")
+
+    def behind(self):
+        return self._stepped("-")
+
+    @contextlib.contextmanager
+    def _stepped(self, sign):
+        offset = sign + self.random.choice(["3h", "9d", "400d"])
+        log("fault", f"it steps by {offset}")
+        shutil.copy(next(pathlib.Path("/usr/lib").glob(FAKETIME)), self.machine.path(self.LIBRARY))
+        environment = {
+            "LD_PRELOAD": self.LIBRARY,
+            "FAKETIME": offset,
+            "FAKETIME_DONT_FAKE_MONOTONIC": 1,
+            "NO_FAKE_STAT": 1,
+        }
+        settings = "".join(f"Environment={name}={value}\n" for name, value in environment.items())
+        # This drop-in applies to all units whose names start with "skep-".
+        drop_in = self.machine.path("/run/systemd/system/skep-.service.d/clock.conf")
+        drop_in.parent.mkdir(exist_ok=True)
+        drop_in.write_text("[Service]\n" + settings)
+        self._restart()
+        try:
+            yield
+        finally:
+            with contextlib.suppress(Absent):
+                drop_in.unlink(missing_ok=True)
+                self._restart()
+
+    def _restart(self):
+        self.machine.run("systemctl daemon-reload; systemctl try-restart skep-agent skep-backup")
 
 
 class Site(Target):
