@@ -63,6 +63,11 @@ enum class Segments : std::uint8_t { All, Undamaged };
 std::vector<const SegmentRecord*> segments_after(const Catalog& catalog, const BackupRecord& backup,
                                                  Segments which = Segments::All);
 
+/// Returns a time that no transaction in `backup` is newer than. That is the backup's own, unless
+/// the archive shows that its node's clock was behind. `path` is from segments_after().
+Utc data_time(const Catalog& catalog, const BackupRecord& backup,
+              const std::vector<const SegmentRecord*>& path);
+
 /// Returns the points for which the archive has the binlogs after `backup`. Times are whole
 /// seconds.
 protocol::ListedRange range_of(const Catalog& catalog, const BackupRecord& backup,

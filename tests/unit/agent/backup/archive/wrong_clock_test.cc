@@ -61,5 +61,29 @@ TEST_F(WrongClockTest, ATimeIsNotPassedInWhatWasArchivedBehind) {
   EXPECT_EQ(restore({.to_time = second(kNineDays + 2)}), "2 3");
 }
 
+TEST_F(WrongClockTest, ATimeStaysRestorableWhileTheClockIsBehind) {
+  now.utc = second(kNineDays);
+  archive(rows({2, kNineDays}) + rows({3, kNineDays + 2}));
+  now.utc = second(1'000);
+  archive(rows({4, kNineDays + 10}));
+  EXPECT_EQ(restore({.to_time = second(kNineDays + 1)}), "2");
+}
+
+TEST_F(WrongClockTest, ABackupFromThePastIsNotUsedForATimeBeforeItsData) {
+  now.utc = second(kNineDays);
+  archive(rows({2, kNineDays}));
+  archive(rows({3, kNineDays + 5}));
+  now.utc = second(1'000);
+  const std::string misdated = back_up(1'000);
+  archive(rows({4, kNineDays + 10}));
+  now.utc = second(kNineDays + 20);
+  archive(rows({5, kNineDays + 20}));
+  archive(rows({6, kNineDays + 30}));
+  EXPECT_EQ(restore({.to_time = second(kNineDays + 5)}), "2");
+  EXPECT_EQ(resolve_target(repository, catalog(), {.to_time = second(kNineDays / 2)})->backup.id(),
+            first_backup);
+  EXPECT_EQ(resolve_target(repository, catalog(), {})->backup.id(), misdated);
+}
+
 }  // namespace
 }  // namespace skep::backup::binlog::sample
