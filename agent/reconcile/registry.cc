@@ -97,6 +97,17 @@ bool was_mounted(const std::string& text) {
   return claim && claim->step(kMountStep) == Progress::Done;
 }
 
+bool is_encrypted(const std::string& text) {
+  const auto claim = decode_claim(text);
+  return claim && claim->encrypted;
+}
+
+/// Returns whether the disk is being wiped, or was never mounted after that.
+bool lacks_volumes(const std::string& text) {
+  const auto claim = decode_claim(text);
+  return claim && (claim->unwiped || (claim->encrypted && !was_mounted(text)));
+}
+
 std::unique_ptr<Reconciler> make_erasure_reconciler(const Context& context) {
   return std::make_unique<erasure::ErasureReconciler>(
       context, std::vector<std::string>{
@@ -104,6 +115,24 @@ std::unique_ptr<Reconciler> make_erasure_reconciler(const Context& context) {
                    std::string(consul::kQuorumRecoveryPath), consul::kAppliedKeysPath,
                    std::string(galera::kCrashesPath), std::string(galera::kPendingViewPath),
                    database::control_file(context.spec, database::kTokenName)});
+}
+
+/// Returns the reconcilers that mount the volumes for a teardown. If `skep disk encrypt` has given
+/// the volumes up, they finish its work.
+Reconcilers volume_reconcilers(const Context& context) {
+  Reconcilers reconcilers;
+  const auto append_if = [&](bool (*applies)(const std::string& claim), auto reconciler) {
+    reconcilers.push_back(std::make_unique<TeardownReconciler>(
+        std::move(reconciler), TeardownMarker{kClaimPath, applies},
+        TeardownReconciler::Needs::Nothing, context.docker_hung));
+  };
+  append_if(lacks_volumes, std::make_unique<wipe::WipeReconciler>(context));
+  append_if(lacks_volumes, std::make_unique<partition::PartitionReconciler>(context));
+  append_if(is_encrypted, std::make_unique<encryption::EncryptionReconciler>(context));
+  append_if(is_encrypted, std::make_unique<lvm::LvmReconciler>(context));
+  append_if(lacks_volumes, std::make_unique<filesystem::FilesystemReconciler>(context));
+  reconcilers.push_back(std::make_unique<mount::MountReconciler>(context));
+  return reconcilers;
 }
 
 /// Returns the reconcilers that have something to remove, in reverse order.
@@ -124,8 +153,7 @@ Reconcilers teardown_reconcilers(const Context& context) {
   Reconcilers reconcilers;
   reconcilers.push_back(guarded(std::make_unique<packages::PackagesReconciler>(context),
                                 docker_config, TeardownReconciler::Needs::Nothing));
-  for (auto& step :
-       make_reconcilers<encryption::EncryptionReconciler, mount::MountReconciler>(context)) {
+  for (auto& step : volume_reconcilers(context)) {
     reconcilers.push_back(guarded(std::move(step), wipes || erases ? volumes : docker_config,
                                   TeardownReconciler::Needs::Nothing));
   }

@@ -136,9 +136,8 @@ Result<Decision> decide(const Facts& facts, const protocol::EncryptionSpec& spec
   return Satisfied{};
 }
 
-/// A teardown only needs the disk unlocked, and an empty spec changes no key.
 EncryptionReconciler::EncryptionReconciler(const Context& context)
-    : spec_(context.spec.down ? protocol::EncryptionSpec{} : context.spec.disk.encryption) {}
+    : spec_(context.spec.disk.encryption), down_(context.spec.down) {}
 
 bool EncryptionReconciler::is_tolerable(const Error& error,
                                         std::span<const EffectResult> results) const {
@@ -149,6 +148,8 @@ bool EncryptionReconciler::is_tolerable(const Error& error,
 
 Result<Decision> EncryptionReconciler::decide(std::span<const EffectResult> results) const {
   ASSIGN_OR_RETURN(const auto facts, read(spec_, results));
+  // A teardown only needs the disk unlocked, although that can take a new key.
+  if (down_ && facts.is_open) return Satisfied{};
   auto decision = encryption::decide(facts, spec_);
   // A node without its keys does not come back from a reboot, so `drift: report` holds nothing.
   if (auto* change = decision ? std::get_if<Change>(&*decision) : nullptr)

@@ -31,6 +31,7 @@ class EncryptionReconciler : public Reconciler {
 
  private:
   protocol::EncryptionSpec spec_;
+  bool down_;
 };
 
 }  // namespace skep::agent::encryption

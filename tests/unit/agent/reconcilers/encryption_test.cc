@@ -1,3 +1,5 @@
+#include "agent/reconcile/registry.h"
+#include "agent/reconcilers/docker/engine/facts.h"
 #include "agent/reconcilers/storage/encryption/reconciler.h"
 #include "agent/reconcilers/storage/filesystem/reconciler.h"
 #include "agent/reconcilers/storage/growth/reconciler.h"
@@ -55,6 +57,16 @@ class EncryptionTest : public support::HostFixture {
                        growth::GrowthReconciler>();
   }
   std::string converge() { return error_text(support::converge(storage(), *host)); }
+
+  /// Runs the steps of `skep down` that come before Docker is needed.
+  std::string mount_for_teardown() {
+    host->files.put(engine::Paths{}.drop_in, "");
+    context.spec.down = true;
+    support::Reconcilers steps = default_registry(context);
+    steps.erase(steps.begin());  // The packages.
+    while (steps.back()->name() != "mount") steps.pop_back();
+    return error_text(support::converge(steps, *host));
+  }
 
   static std::unique_ptr<FakeHost> new_host() {
     auto machine = support::bare_host();
@@ -189,6 +201,37 @@ TEST_F(EncryptionTest, ThePassphraseReplacesKeysThatAreLostForGood) {
   host->power_cut();
   EXPECT_EQ(converge(), "");
   expect_to_boot_alone(*host);
+}
+
+TEST_F(EncryptionTest, LostKeysCanBeReplacedDuringATeardown) {
+  host = host_with_data(storage());
+  host->disks.tang_servers.clear();
+  host->power_cut();
+  use(Encryption::SystemDisk);
+  EXPECT_EQ(mount_for_teardown(), "");
+  EXPECT_EQ(host->files.text(kRow), "a row");
+}
+
+TEST_F(EncryptionTest, ATeardownFinishesAWipe) {
+  use(Encryption::None);
+  host = host_with_data(storage());
+  Claim claim = claim_of(*host);
+  claim.unwiped = claim.size;
+  host->files.put(kClaimPath, encode_claim(claim));
+  host->files.put("/etc/fstab", "");
+  host->power_cut();
+  use(Encryption::SystemDisk);
+  EXPECT_EQ(mount_for_teardown(), "");
+  EXPECT_THAT(host->files.mountinfo(), HasSubstr("/opt/mysql"));
+  EXPECT_TRUE(claim_of(*host).encrypted);
+}
+
+TEST_F(EncryptionTest, ATeardownChangesNoKeyOfAnOpenDisk) {
+  host = host_with_data(storage());
+  const std::string before = describe_keys(*host);
+  use(Encryption::SystemDisk);
+  EXPECT_EQ(mount_for_teardown(), "");
+  EXPECT_EQ(describe_keys(*host), before);
 }
 
 TEST_F(EncryptionTest, ADiskStaysBoundIfTheSettingIsRemoved) {
