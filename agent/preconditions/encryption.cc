@@ -1,6 +1,8 @@
 // The keys with which the node unlocks its data disk after a reboot.
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
 #include "agent/effects/results.h"
 #include "agent/preconditions/checks.h"
@@ -10,29 +12,41 @@
 namespace skep::agent::preconditions {
 namespace {
 
-enum KeyProbe : std::size_t { ClaimAt, KeyFilesAt, FirstServerAt };
+enum KeyProbe : std::size_t { KeyFilesAt, FirstServerAt };
+
+using TangServer = std::pair<std::string, std::string>;  // The URL and the thumbprint.
 
 struct KeyStatus {
   bool can_unlock = true;
   std::vector<std::string> failed_servers{};  // With the reason for each.
 };
 
-/// A binding to a server that has left the spec is not probed, and is assumed to work.
+/// The disk stays bound to its old servers until it has all new keys, or for good if the operator
+/// has removed disks.encryption.
+std::set<TangServer> servers_to_probe(const Node& node) {
+  const auto& configured = node.spec.disk.encryption.tang;
+  std::set<TangServer> servers(configured.begin(), configured.end());
+  for (const DiskKey& key : node.disk_keys) {
+    if (key.kind == DiskKey::Kind::Tang) servers.emplace(key.url, key.thumbprint);
+  }
+  return servers;
+}
+
 Result<KeyStatus> read_key_status(const Node& node, Results results) {
-  ASSIGN_OR_RETURN(const auto claim, claim_from_result(results[ClaimAt]));
-  if (!claim || !claim->encrypted) return KeyStatus{};
   ASSIGN_OR_RETURN(const auto files, as<DirectoryListing>(results[KeyFilesAt]));
   KeyStatus status;
-  std::vector<std::string> failed_urls;
+  std::set<TangServer> working;
   std::size_t next = FirstServerAt;
-  for (const auto& [url, thumbprint] : node.spec.disk.encryption.tang) {
+  for (const TangServer& server : servers_to_probe(node)) {
     ASSIGN_OR_RETURN(const auto answer, as<ToolResult>(results[next++]));
-    if (answer.status == 0) continue;
-    failed_urls.push_back(url);
-    status.failed_servers.push_back(url + ": " + first_line(answer.err));
+    if (answer.status == 0) {
+      working.insert(server);
+    } else {
+      status.failed_servers.push_back(server.first + ": " + first_line(answer.err));
+    }
   }
-  status.can_unlock = std::ranges::any_of(claim->keys, [&](const DiskKey& key) {
-    if (key.kind == DiskKey::Kind::Tang) return !contains(failed_urls, key.url);
+  status.can_unlock = std::ranges::any_of(node.disk_keys, [&](const DiskKey& key) {
+    if (key.kind == DiskKey::Kind::Tang) return working.contains({key.url, key.thumbprint});
     return key.unlocks() && files.names && contains(*files.names, std::to_string(key.slot));
   });
   return status;
@@ -41,10 +55,9 @@ Result<KeyStatus> read_key_status(const Node& node, Results results) {
 }  // namespace
 
 Probes probe_disk_keys(const Node& node) {
-  const protocol::EncryptionSpec& spec = node.spec.disk.encryption;
-  if (spec.mode == protocol::Encryption::None) return {};
-  Probes probes{probe_claim(), ListDirectory{luks::kKeyDirectory}};
-  for (const auto& [url, thumbprint] : spec.tang)
+  if (node.disk_keys.empty()) return {};
+  Probes probes{ListDirectory{luks::kKeyDirectory}};
+  for (const auto& [url, thumbprint] : servers_to_probe(node))
     probes.emplace_back(luks::probe_server(url, thumbprint));
   return probes;
 }

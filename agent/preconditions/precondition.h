@@ -11,6 +11,7 @@
 
 #include "agent/effects/effect.h"
 #include "agent/reconcilers/context.h"
+#include "agent/reconcilers/shared/disk_claim.h"
 #include "protocol/report/precondition_status.h"
 
 namespace skep::agent::preconditions {
@@ -26,6 +27,7 @@ struct Node {
   bool task_running = false;
   bool has_many_tables = false;
   bool proxy_forwards = false;  // The proxy says that its ports are open, and lead to a member.
+  std::span<const DiskKey> disk_keys{};  // The monitor reads them before each round.
 
   /// Returns the command line with which the operator runs `command` on this node.
   std::string ssh(const std::string& command) const {

@@ -133,14 +133,25 @@ TEST_F(PreconditionsTest, TellsOneTangServerThatIsDownFromAll) {
                                   {{"http://a", "1"}, {"http://b", "2"}}};
   const Claim claim{.encrypted = true,
                     .keys = {{8, DiskKey::Kind::Recovery},
-                             {9, DiskKey::Kind::Tang, "", "http://a"},
-                             {10, DiskKey::Kind::Tang, "", "http://b"}}};
+                             {9, DiskKey::Kind::Tang, "", "http://a", "1"},
+                             {10, DiskKey::Kind::Tang, "", "http://b", "2"}}};
   answers["disk-claim"] = FileContents{encode_claim(claim)};
   answers["disk-keys"] = DirectoryListing{};
   EXPECT_THAT(run(2min), IsEmpty());
   answers["http://a/adv/1"] = ToolResult{.status = 7};
   EXPECT_THAT(run(2min), ElementsAre(Reason::TangUnreachable));
   answers["http://b/adv/2"] = ToolResult{.status = 22};
+  EXPECT_THAT(run(2min), ElementsAre(Reason::DiskCannotUnlock));
+}
+
+TEST_F(PreconditionsTest, AsksTheTangServerOfTheDiskWhateverTheSpecSays) {
+  const Claim claim{.encrypted = true, .keys = {{9, DiskKey::Kind::Tang, "", "http://a", "1"}}};
+  answers["disk-claim"] = FileContents{encode_claim(claim)};
+  answers["disk-keys"] = DirectoryListing{};
+  EXPECT_THAT(run(2min), IsEmpty());
+  answers["http://a/adv/1"] = ToolResult{.status = 7};
+  EXPECT_THAT(run(2min), ElementsAre(Reason::DiskCannotUnlock));
+  context.spec.disk.encryption = {protocol::Encryption::Tang, {{"http://not-bound", "2"}}};
   EXPECT_THAT(run(2min), ElementsAre(Reason::DiskCannotUnlock));
 }
 
