@@ -22,7 +22,7 @@ struct Desired {
   Names programs;  // What those packages and Docker must provide.
   Names modules;   // The kernel modules to load. Empty in a container.
   Names extra;
-  Names encryption;  // Not needed to serve from a disk that has yet to be encrypted.
+  Names encryption;  // cryptsetup first. Not needed to serve from a disk that is not encrypted.
   bool update = false;
   bool firewall = false;  // The firewall reconciler needs nftables.
   bool assigned = false;  // Context::assigned

@@ -26,9 +26,15 @@ bool may_replace_docker(const Facts& facts, const Desired& desired, const std::s
          (!facts.joined_quorum && contains(facts.lines(kInstallRecordPath), daemon));
 }
 
-bool has_unencrypted_disk(const Facts& facts) {
+/// Returns false while the disk works without the missing packages, so that the node does not wait
+/// for a mirror.
+bool disk_needs_packages(const Facts& facts, const Desired& desired) {
   const auto claim = decode_claim(facts.file(kClaimPath).value_or(""));
-  return claim && !claim->encrypted && !claim->unwiped;
+  if (!claim || claim->unwiped) return true;
+  if (!claim->encrypted || desired.encryption.empty()) return false;
+  const bool has_key_file =
+      std::ranges::count(claim->keys, DiskKey::Kind::File, &DiskKey::kind) > 0;
+  return !has_key_file || !facts.package(desired.encryption.front()).installed;
 }
 
 /// Returns the argument that selects the newest build of the transaction's Docker version.
@@ -93,7 +99,8 @@ std::optional<Transaction> next_transaction(const Facts& facts, const Desired& d
   add_missing(next.docker.versioned);
   next.installs_docker = !next.names.empty();
   add_missing(desired.tools);
-  if (desired.changes_joined_node || !has_unencrypted_disk(facts)) add_missing(desired.encryption);
+  if (desired.changes_joined_node || disk_needs_packages(facts, desired))
+    add_missing(desired.encryption);
   add_missing(module_packages(facts, desired));
   next.essential = !next.names.empty();
   if (desired.firewall && (!facts.joined_quorum || desired.assigned)) add_missing({"nftables"});

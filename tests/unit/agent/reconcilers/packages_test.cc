@@ -82,6 +82,20 @@ TEST_F(PackagesTest, InstallsExtraPackagesInTheSameTransaction) {
   EXPECT_THAT(host->changes()[4], HasSubstr("lvm2 fdisk btrfs-progs htop"));
 }
 
+TEST_F(PackagesTest, WaitsForClevisOnlyIfTheDiskHasNoKeyFile) {
+  context.spec.disk.encryption.mode = protocol::Encryption::SystemDisk;
+  ASSERT_TRUE(run<PackagesReconciler>());
+  context.spec.disk.encryption.mode = protocol::Encryption::Tang;
+  Claim claim{.encrypted = true, .keys = {{9, DiskKey::Kind::File}}};
+  host->files.put(kClaimPath, encode_claim(claim));
+  ASSERT_TRUE(run<PackagesReconciler>());
+  EXPECT_FALSE(host->packages.states.contains("clevis-luks"));
+  claim.keys.clear();
+  host->files.put(kClaimPath, encode_claim(claim));
+  ASSERT_TRUE(run<PackagesReconciler>());
+  EXPECT_TRUE(host->packages.states.contains("clevis-luks"));
+}
+
 TEST_F(PackagesTest, NoticesAPackageWithoutItsProgram) {
   host->packages.states["lvm2"] = "ii ";
   EXPECT_THAT(support::outcome_of(run<PackagesReconciler>()), FailsWith(Reason::ProgramMissing));
