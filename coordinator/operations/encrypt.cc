@@ -45,10 +45,14 @@ Result<Plan> plan(const PolicyInput& input, const EncryptParams& params) {
                      {.fix = {"skep why " + node.value}});
     }
     RETURN_IF_ERROR(check_can_wipe(input, state));
+    RETURN_IF_ERROR(check_data_will_fit(input.config.disk, state));
     append_steps(result.steps, node, {TryEncryption});
   }
-  for (const NodeId& node : nodes)
+  for (const NodeId& node : nodes) {
+    // The first trial may be hours old by then.
+    if (node != nodes.front()) append_steps(result.steps, node, {TryEncryption});
     append_steps(result.steps, node, {Reserve, Drain, Stop, WipeDisk, AwaitWipe, Start});
+  }
   return result;
 }
 

@@ -26,6 +26,7 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   print_stderr("Each unencrypted node of " + join_names(params.nodes) +
                " will in turn be drained and rebooted.\nIt overwrites its whole data disk, and "
                "gets a full copy of the data from another member (SST).\n");
+  print_stderr("Its binary logs are lost, so keep replicas connected and up to date.\n");
   if (view.copy_time) print_stderr("Each copy takes " + estimate_text(*view.copy_time) + ".\n");
   const std::string& cluster = context.config.cluster;
   if (!invocation.yes &&

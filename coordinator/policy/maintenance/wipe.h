@@ -7,8 +7,12 @@
 namespace skep::coordinator {
 
 /// Fails with Reason::CannotEncryptDisk if the disk may hold anything that the other nodes cannot
-/// give back: the only copy of the data or of the swarm's state, rows that differ, or data that was
-/// set aside. Also fails unless all other nodes are serving.
+/// give back: the only copy of the data or of the swarm's state, rows that differ, data that was
+/// set aside, or binlogs that are not archived. Also fails unless all other nodes are serving.
 Result<void> check_can_wipe(const PolicyInput& input, const NodeState& node);
+
+/// Fails with Reason::CannotEncryptDisk if the mysql volume that `disk` asks for is too small for
+/// the data of the serving `node`.
+Result<void> check_data_will_fit(const protocol::DiskSpec& disk, const NodeState& node);
 
 }  // namespace skep::coordinator

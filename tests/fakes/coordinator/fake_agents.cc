@@ -555,6 +555,8 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
   health.preconditions = preconditions;
   health.outcomes = outcomes;
   health.set_aside = reported_copies;
+  health.volumes = volumes;
+  health.backup = backup_status;
   health.disk_percent = {{"system", 10}};
   if (spec_ && !spec_->down) health.routing = route(all);
   if (cluster_.reports_roles && spec_) {
@@ -579,6 +581,7 @@ protocol::Health FakeAgent::sample(const std::vector<FakeAgent*>& all) {
   health.galera.answered = database.running;
   if (!database.running) return health;
   health.workload = workload;
+  health.galera.transfer.bytes = data_size;
   health.table_checks = table_checks;
   const bool primary = database.primary;
   const bool is_donor = std::exchange(is_donor_, false);

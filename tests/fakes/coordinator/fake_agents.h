@@ -142,6 +142,9 @@ class FakeAgent {
   bool encrypted = false;     // The data disk is.
   bool endless_wipe = false;  // It does not become so after a wipe.
   std::vector<protocol::SetAsideData> reported_copies;
+  std::map<std::string, protocol::Volume> volumes;
+  Bytes data_size;
+  std::optional<protocol::BackupStatus> backup_status;
   protocol::Outcomes outcomes;
   protocol::PreconditionStatus preconditions;
   std::vector<protocol::TaskKind> tasks_run;

@@ -59,11 +59,40 @@ TEST_F(EncryptTest, RefusesDataThatWasSetAsideEvenAfterThePlan) {
   EXPECT_EQ(members(), "sw1 sw2 sw3");
 }
 
+TEST_F(EncryptTest, RefusesWhileTheBinlogArchiveIsBehind) {
+  harness.agent(3).backup_status = {
+      .alive = true, .is_backup_node = true, .archive_lag = std::chrono::hours(1)};
+  scale_to(3);
+  EXPECT_THAT(error_of(operate(EncryptParams{{node(2)}})), HasSubstr("not archived yet"));
+  expect_nothing_wiped();
+}
+
+TEST_F(EncryptTest, RefusesIfTheNewVolumeWouldBeTooSmall) {
+  harness.agent(2).volumes = {{"docker", {gib(10), gib(1)}}, {"mysql", {gib(90), gib(60)}}};
+  harness.agent(2).data_size = gib(60);
+  harness.config().disk.docker = gib(40);
+  scale_to(3);
+  EXPECT_THAT(error_of(operate(EncryptParams{{node(2)}})), HasSubstr("would not fit"));
+  expect_nothing_wiped();
+  harness.config().disk.docker = gib(20);
+  EXPECT_EQ(error_of(operate(EncryptParams{{node(2)}})), "");
+}
+
 TEST_F(EncryptTest, WipesNothingUnlessEveryNodeCanUseEncryption) {
   scale_to(3);
   harness.agent(1).failing_tasks = {TaskKind::TryEncryption};
   EXPECT_NE(error_of(operate(EncryptParams{})), "");
   expect_nothing_wiped();
+}
+
+TEST_F(EncryptTest, TriesTangAgainBeforeTheNextNode) {
+  scale_to(3);
+  at_step(StepKind::Stop, [&] {
+    for (fakes::FakeAgent* agent : harness.agents())
+      agent->failing_tasks = {TaskKind::TryEncryption};
+  });
+  EXPECT_NE(error_of(operate(EncryptParams{})), "");
+  EXPECT_EQ(std::ranges::count(harness.agents(), true, &fakes::FakeAgent::encrypted), 1);
 }
 
 TEST_F(EncryptTest, WipesNothingIfAnotherNodeIsLostAfterTheStop) {
