@@ -10,7 +10,8 @@
 namespace skep::agent::tasks {
 namespace {
 
-constexpr const char* kTrialFile = "/run/skep/encryption-trial";
+/// SELinux confines cryptsetup together with LVM, and keeps it out of Skep's own directory.
+constexpr const char* kTrialFile = "/run/lvm/skep-encryption-trial";
 constexpr const char* kTrialMapping = "skep_trial";
 constexpr const char* kMarkingDisk = "marking the disk";
 
