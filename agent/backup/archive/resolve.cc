@@ -1,6 +1,7 @@
 #include "agent/backup/archive/resolve.h"
 
 #include <algorithm>
+#include <span>
 
 #include "agent/backup/archive/segment_reader.h"
 #include "agent/backup/catalog/ranges.h"
@@ -35,23 +36,55 @@ bool is_misdated(const SegmentRecord& segment) {
   return segment.last_time > segment.snapshot.time + kMaxClockDifference;
 }
 
-/// Extends `plan` by the transactions of `segment` that are within `limit`.
-Result<void> extend_partly(Repository& repository, const SegmentRecord& segment, ReplayLimit limit,
-                           RestorePlan& plan) {
-  const std::uint64_t reached = sequence_of(plan.gtid);
+/// Advances `plan` by the transactions of `segment` that are within `limit`. Returns whether the
+/// limit was reached.
+///
+/// A transaction that is dated far beyond it may come from a member whose clock was ahead. It is
+/// included if a later one is back within the limit.
+Result<bool> advance_partly(Repository& repository, const SegmentRecord& segment, ReplayLimit limit,
+                            RestorePlan& plan) {
+  const std::uint64_t start = sequence_of(plan.gtid);
+  bool is_in_doubt = segment.first - 1 > start;
+  bool is_at_limit = false;
   const auto visit = [&](const binlog::Transaction& transaction) {
     const std::uint64_t sequence = transaction.gtid.sequence;
-    if (!transaction.is_of_cluster() || sequence <= reached) return binlog::Next::Continue;
+    if (!transaction.is_of_cluster() || sequence <= start) return binlog::Next::Continue;
     const Utc committed_by = is_misdated(segment) ? transaction.time : segment.last_time;
     const Utc time = advance_time(plan.time, transaction.time, committed_by);
-    if (sequence > limit.last || time >= limit.time) return binlog::Next::Stop;
+    const bool is_far_beyond = time - kMaxClockDifference > limit.time;
+    is_at_limit = sequence > limit.last || (time >= limit.time && !is_far_beyond);
+    if (is_at_limit) return binlog::Next::Stop;
+    is_in_doubt = is_far_beyond || (is_in_doubt && transaction.time != time);
+    if (is_in_doubt) return binlog::Next::Continue;
     plan.gtid = to_string(transaction.gtid);
     plan.time = time;
     return binlog::Next::Continue;
   };
-  auto result = read_segment(repository, segment, {visit});
-  if (sequence_of(plan.gtid) > reached) plan.segments.push_back(segment);
-  return result;
+  RETURN_IF_ERROR(read_segment(repository, segment, {visit}));
+  return is_at_limit;
+}
+
+/// Advances `plan` along `path`, and reads only the segments that may pass `limit`.
+Result<void> advance(Repository& repository, std::span<const SegmentRecord* const> path,
+                     ReplayLimit limit, RestorePlan& plan) {
+  const auto begins_in_time = [&](const SegmentRecord* each) {
+    return each->first_time < limit.time;
+  };
+  for (; !path.empty() && sequence_of(plan.gtid) != limit.last; path = path.subspan(1)) {
+    const SegmentRecord& segment = *path.front();
+    const bool is_in_doubt = segment.first - 1 > sequence_of(plan.gtid);
+    if (is_in_doubt && std::ranges::none_of(path, begins_in_time)) break;
+    const bool may_pass_time =
+        segment.last_time >= limit.time || (limit.time != Utc::max() && is_misdated(segment));
+    if (segment.last > limit.last || may_pass_time || is_in_doubt) {
+      ASSIGN_OR_RETURN(const bool is_at_limit, advance_partly(repository, segment, limit, plan));
+      if (is_at_limit) break;
+      continue;
+    }
+    plan.gtid = gtid_in(segment, segment.last);
+    plan.time = std::max(plan.time, is_misdated(segment) ? segment.first_time : segment.last_time);
+  }
+  return {};
 }
 
 /// Avoids the segments that are recorded as damaged, unless only they lead to `limit`.
@@ -80,19 +113,12 @@ Result<RestorePlan> plan_from(Repository& repository, const Catalog& catalog,
   const auto path = path_to(catalog, backup, limit);
   if (path.empty()) return plan;
   RETURN_IF_ERROR(confirm_connection(repository, backup, *path.front()));
+  RETURN_IF_ERROR(advance(repository, path, limit, plan));
+  std::uint64_t covered = sequence_of(backup.gtid);
   for (const SegmentRecord* segment : path) {
-    if (sequence_of(plan.gtid) == limit.last) break;
-    const bool may_pass_time =
-        segment->last_time >= limit.time || (target.to_time && is_misdated(*segment));
-    if (segment->last > limit.last || may_pass_time) {
-      RETURN_IF_ERROR(extend_partly(repository, *segment, limit, plan));
-      if (sequence_of(plan.gtid) < segment->last) break;
-      continue;
-    }
+    if (covered >= sequence_of(plan.gtid)) break;
     plan.segments.push_back(*segment);
-    plan.gtid = gtid_in(*segment, segment->last);
-    plan.time =
-        std::max(plan.time, is_misdated(*segment) ? segment->first_time : segment->last_time);
+    covered = segment->last;
   }
   return plan;
 }

@@ -21,12 +21,13 @@ bool contradicts(const SegmentRecord& segment, const BackupRecord& backup, std::
          (segment.last == sequence && differs(segment.last_fingerprint));
 }
 
-/// Returns the latest time of an upload up to `end`. Its own is earlier if a clock has stepped
-/// back.
-Utc last_upload(const Catalog& catalog, const SegmentRecord& end) {
+/// Returns the latest time of an upload between `backup` and `end`. That of `end` is earlier if a
+/// clock has stepped back.
+Utc last_upload(const Catalog& catalog, const BackupRecord& backup, const SegmentRecord& end) {
+  const std::uint64_t start = sequence_of(backup.gtid);
   Utc time = end.snapshot.time;
   for (const SegmentRecord& segment : catalog.segments) {
-    if (chain_of(segment) == chain_of(end) && segment.last <= end.last)
+    if (chain_of(segment) == chain_of(end) && segment.last > start && segment.last <= end.last)
       time = std::max(time, segment.snapshot.time);
   }
   return time;
@@ -107,35 +108,36 @@ std::vector<const SegmentRecord*> segments_after(const Catalog& catalog, const B
   return path;
 }
 
-Utc data_time(const Catalog& catalog, const BackupRecord& backup,
-              const std::vector<const SegmentRecord*>& path) {
+Utc data_time(const Catalog& catalog, const BackupRecord& backup) {
   const Chain chain = chain_of(catalog, backup);
   const std::uint64_t sequence = sequence_of(backup.gtid);
   Utc included = backup.time;
   for (const SegmentRecord& segment : catalog.segments) {
-    if (chain_of(segment) == chain && segment.first <= sequence)
-      included = std::max(included, segment.first_time);
+    const bool is_dated_later = segment.first_time > backup.time + kMaxClockDifference;
+    if (chain_of(segment) == chain && segment.first <= sequence && is_dated_later)
+      included = segment.first_time;
   }
-  if (included <= backup.time + kMaxClockDifference) return backup.time;
+  if (included == backup.time) return backup.time;
   // A clock has stepped back before the backup. If that corrected it, the archive goes on through
   // the time in between. Otherwise it skips that time once the clock is right again.
   const Utc halfway = backup.time + (included - backup.time) / 2;
-  const auto later = std::ranges::find_if(
-      path, [&](const SegmentRecord* segment) { return segment->snapshot.time >= halfway; });
-  const bool has_skipped = later != path.end() && (*later)->snapshot.time >= included;
-  return has_skipped ? (*later)->snapshot.time : backup.time;
+  const SegmentRecord* next = nullptr;
+  for (const SegmentRecord& segment : catalog.segments) {
+    const bool is_later = segment.last > sequence && segment.snapshot.time >= halfway;
+    if (chain_of(segment) == chain && is_later && (next == nullptr || segment.last < next->last))
+      next = &segment;
+  }
+  return next != nullptr && next->snapshot.time >= included ? next->snapshot.time : backup.time;
 }
 
 protocol::ListedRange range_of(const Catalog& catalog, const BackupRecord& backup, Segments which) {
-  const auto path = segments_after(catalog, backup, which);
+  using std::chrono::seconds;
   // A time target excludes its own second, so it has to be later than that of the backup.
-  const Utc from = std::chrono::floor<std::chrono::seconds>(data_time(catalog, backup, path)) +
-                   std::chrono::seconds(1);
+  const Utc from = std::chrono::floor<seconds>(data_time(catalog, backup)) + seconds(1);
   protocol::ListedRange range{backup.position.uuid, from, from, backup.gtid, backup.gtid};
-  if (!path.empty()) {
+  if (const auto path = segments_after(catalog, backup, which); !path.empty()) {
     // A time that a client has set ahead must not make the range cover a gap that follows it.
-    const Utc uploaded =
-        std::chrono::ceil<std::chrono::seconds>(last_upload(catalog, *path.back()));
+    const Utc uploaded = std::chrono::ceil<seconds>(last_upload(catalog, backup, *path.back()));
     range.to = std::max(from, std::min(path.back()->last_time, uploaded));
     range.to_gtid = gtid_in(*path.back(), path.back()->last);
   }

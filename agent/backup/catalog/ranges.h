@@ -64,9 +64,8 @@ std::vector<const SegmentRecord*> segments_after(const Catalog& catalog, const B
                                                  Segments which = Segments::All);
 
 /// Returns a time that no transaction in `backup` is newer than. That is the backup's own, unless
-/// the archive shows that its node's clock was behind. `path` is from segments_after().
-Utc data_time(const Catalog& catalog, const BackupRecord& backup,
-              const std::vector<const SegmentRecord*>& path);
+/// the archive shows that its node's clock was behind.
+Utc data_time(const Catalog& catalog, const BackupRecord& backup);
 
 /// Returns the points for which the archive has the binlogs after `backup`. Times are whole
 /// seconds.

@@ -103,7 +103,7 @@ void keep_for_point_in_time(const Catalog& catalog, const NewestFirst& usable, U
     const auto segments = segments_after(catalog, *backup);
     if (segments.empty() || segments.back()->last_time < window_start) continue;
     // A backup from a clock that was behind is not older than the binlogs before it.
-    const Utc time = std::max(data_time(catalog, *backup, segments), segments.front()->first_time);
+    const Utc time = std::max(data_time(catalog, *backup), segments.front()->first_time);
     const bool is_misdated = time > backup->time && backup->rank() > backup->time;
     Base& base = base_by_end[segments.back()];
     if (base.time > window_start) base = {backup, is_misdated ? time : backup->time};

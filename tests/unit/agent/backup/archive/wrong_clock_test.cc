@@ -1,6 +1,9 @@
 // The clock of the node that takes a backup or archives is nine days ahead or behind for a while.
 
+#include <random>
+
 #include "agent/backup/restore/target.h"
+#include "agent/backup/retention/retention.h"
 #include "tests/unit/agent/backup/archive/archive_fixture.h"
 
 namespace skep::backup::binlog::sample {
@@ -67,6 +70,9 @@ TEST_F(WrongClockTest, ATimeStaysRestorableWhileTheClockIsBehind) {
   now.utc = second(1'000);
   archive(rows({4, kNineDays + 10}));
   EXPECT_EQ(restore({.to_time = second(kNineDays + 1)}), "2");
+  back_up(1'010);
+  archive(rows({5, kNineDays + 20}));
+  EXPECT_EQ(restore({.to_time = second(kNineDays + 1)}), "2");
 }
 
 TEST_F(WrongClockTest, ABackupFromThePastIsNotUsedForATimeBeforeItsData) {
@@ -84,6 +90,67 @@ TEST_F(WrongClockTest, ABackupFromThePastIsNotUsedForATimeBeforeItsData) {
             first_backup);
   EXPECT_EQ(resolve_target(repository, catalog(), {})->backup.id(), misdated);
 }
+
+/// The writer, whose clock is right, commits the odd transactions. The backup node commits the even
+/// ones, with its own clock. The parameter is a seed.
+class SteppingClockTest : public Archive, public testing::WithParamInterface<int> {
+ protected:
+  static int time_of(std::uint64_t sequence) {
+    return 2 * kNineDays + 60 * static_cast<int>(sequence);
+  }
+
+  void prune() {
+    const protocol::BackupSettings settings{.state_uuid = timeline};
+    EXPECT_TRUE(repository.forget(plan_retention(catalog(), settings, now.utc).snapshots));
+  }
+
+  void commit(int member_lead, int archive_lead) {
+    ++last;
+    now.utc = second(time_of(last) + archive_lead);
+    archive(rows({last, static_cast<std::uint32_t>(time_of(last) + member_lead)}));
+  }
+
+  /// Commits and archives some transactions while the backup node's clock is `lead` seconds ahead.
+  void work(int lead) {
+    for (auto count = 1 + random() % 8; count > 0; --count) {
+      commit(lead, lead);
+      commit(0, lead);
+      if (random() % 4 == 0) back_up(time_of(last) + lead + 10);
+      if (random() % 4 == 0) prune();
+    }
+  }
+
+  /// Describes each time up to that of transaction `end` that does not restore the right rows.
+  std::string wrong_restores(std::uint64_t end) {
+    std::string wrong;
+    for (std::uint64_t sequence = 3; sequence <= end; sequence += 2) {
+      const auto plan =
+          resolve_target(repository, catalog(), {.to_time = second(time_of(sequence))});
+      const std::uint64_t reached = plan ? sequence_of(plan->gtid) : 0;
+      if (reached == sequence - 1 || reached == sequence - 2) continue;
+      wrong += fmt::format("before {}: {}\n", sequence, plan ? plan->gtid : plan.error().message);
+    }
+    return wrong;
+  }
+
+  std::mt19937 random{static_cast<std::uint32_t>(GetParam())};
+  std::uint64_t last = 1;
+};
+
+TEST_P(SteppingClockTest, EachTimeGivesTheRowsOfThatTime) {
+  constexpr std::array kLeads{kNineDays, -kNineDays, 3 * 3'600, -3 * 3'600};
+  work(0);
+  for (int step = 0; step < 3; ++step) {
+    const std::uint64_t restorable = last;
+    const int lead = kLeads[random() % kLeads.size()];
+    work(lead);
+    ASSERT_EQ(wrong_restores(restorable), "") << "while " << lead << " s ahead";
+    work(0);
+    ASSERT_EQ(wrong_restores(last), "") << "after " << lead << " s ahead";
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, SteppingClockTest, testing::Range(0, 20));
 
 }  // namespace
 }  // namespace skep::backup::binlog::sample
