@@ -49,7 +49,7 @@ Result<void> check_data_will_fit(const protocol::DiskSpec& disk, const NodeState
   return refusal(
       Reason::CannotEncryptDisk,
       "the data of " + node.name.value + " would not fit on its encrypted disk",
-      {.cause = "The disk is divided anew, and a tenth of the mysql volume must stay free.",
+      {.cause = "The disk is divided again, and a tenth of the mysql volume must stay free.",
        .evidence = {format_bytes(data_size(node)) + " of data, for a volume of " +
                     format_bytes(volume)},
        .fix = {"Enlarge the disk, or change disks.docker and disks.mysql."}});
