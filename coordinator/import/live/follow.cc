@@ -200,6 +200,7 @@ Result<void> stop_following(const Members& members, const Agents& agents) {
   // The agents do this too, but those of Skep 1.0 do not, and the command must not end before them.
   for (const auto& removed : in_parallel(members, remove_connection)) RETURN_IF_ERROR(removed);
   return members.front().execute(as_one_statement(protocol::lock_open_accounts_sql()) +
+                                 as_one_statement(protocol::drop_placeholders_sql()) +
                                  protocol::kDropKnownOpenAccounts);
 }
 

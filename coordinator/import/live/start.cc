@@ -6,6 +6,7 @@
 #include "coordinator/import/live/inspection.h"
 #include "coordinator/import/live/seed.h"
 #include "coordinator/import/live/sequences.h"
+#include "protocol/mariadb/open_accounts.h"
 
 namespace skep::coordinator::live_import {
 namespace {
@@ -33,7 +34,9 @@ struct Start {
     return {};
   }
 
-  Result<void> finish_copy(const SourcePosition& position) {
+  Result<void> finish_copy(const SourcePosition& position, const Definitions& definitions) {
+    RETURN_IF_ERROR(writer().execute(protocol::create_placeholders_sql(
+        definitions.scan.findings.protected_accounts, definitions.target.accounts)));
     ASSIGN_OR_RETURN(record.rights, read_rights(destination.members));
     return prepare_following(destination.members, position, record);
   }
@@ -55,7 +58,7 @@ struct Start {
     RETURN_IF_ERROR(request.on_checked(sides.source, &definitions.scan.findings));
     RETURN_IF_ERROR(write_record(writer(), record));
     RETURN_IF_ERROR(copy_snapshot(*session, snapshot, definitions, writer(), on_progress));
-    return finish_copy(snapshot.position);
+    return finish_copy(snapshot.position, definitions);
   }
 
   Result<void> check_and_copy_rows(const OnProgress& on_progress) {
@@ -79,7 +82,7 @@ struct Start {
           check_definitions(request.context, destination, request.source, seed.catalog, false));
       RETURN_IF_ERROR(write_record(writer(), record));
       RETURN_IF_ERROR(load_seed_definitions(writer(), definitions));
-      RETURN_IF_ERROR(finish_copy(position));
+      RETURN_IF_ERROR(finish_copy(position, definitions));
       return forget_seed(request.context.state_dir);
     };
     return request.as_operation("Complete the copy of " + request.source.address(), work);

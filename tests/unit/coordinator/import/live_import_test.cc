@@ -7,6 +7,7 @@
 #include "coordinator/import/live/outline.h"
 #include "coordinator/import/live/rows.h"
 #include "coordinator/import/live/saved_seed.h"
+#include "protocol/mariadb/open_accounts.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::coordinator::live_import {
@@ -211,6 +212,16 @@ TEST(LiveImportTest, NamesTheAccountsThatHaveGainedRights) {
   EXPECT_THAT(
       accounts_with_new_rights({"1 a@%", "2 b@%", "3 c@%"}, {"1 a@%", "2 b@%", "4 b@%", "5 d e@%"}),
       ElementsAre("b@%", "d e@%"));
+}
+
+TEST(LiveImportTest, APlaceholderTakesNoLoginFromAnAccountOfTheCluster) {
+  const auto placeholder = [](const std::string& account) {
+    return protocol::create_placeholders_sql({account}, {"root@localhost", "app@%"});
+  };
+  EXPECT_THAT(placeholder("root@%"), AllOf(HasSubstr("'root'@'%'"), HasSubstr("ACCOUNT LOCK")));
+  EXPECT_THAT(placeholder("a@b@10.%"), HasSubstr("'a@b'@'10.%'"));
+  for (const char* account : {"app@%", "app@10.%", "@%", "mysql.sys@localhost", "a_role"})
+    EXPECT_EQ(placeholder(account), "") << account;
 }
 
 TEST(LiveImportTest, EveryMemberMustEqualTheSource) {
