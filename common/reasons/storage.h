@@ -48,6 +48,7 @@ REASON(TangUnreachable)  // A Tang server does not offer the configured key.
 REASON(DiskKeysOutdated)  // A key could not be added to the encrypted data disk.
 REASON(EncryptionHeaderLost)  // The LUKS header that Skep created is gone or unreadable.
 REASON(SwapNotEncrypted)  // The data disk is encrypted, but the host's swap space is not.
+REASON(CoordinatorDefeatsTang)  // The coordinator's state, which opens every disk, is on a node.
 REASON(CannotEncryptDisk)  // `skep disk encrypt` would lose data, or could not finish.
 REASON(AwaitingReboot)  // A disk that is to be wiped is still mounted.
 REASON(DiskWipeFailed)  // The unencrypted data could not be overwritten.

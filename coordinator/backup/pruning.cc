@@ -31,10 +31,6 @@ Result<void> store_prune_history(const ClusterContext& context, const PruneHisto
   return store_pruning_file(context, kPruneHistoryFile, dump_json(encode_json(history)));
 }
 
-bool is_this_computer_a_node() {
-  return ::access("/etc/skep/agent.conf", F_OK) == 0;
-}
-
 Result<FileLock> lock_pruning_directory(const ClusterContext& context) {
   const std::string path = pruning_directory(context) + "/lock";
   if (::access(path.c_str(), F_OK) != 0) RETURN_IF_ERROR(store_pruning_file(context, "/lock", ""));

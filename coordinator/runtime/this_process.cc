@@ -56,4 +56,8 @@ std::vector<std::string> own_addresses() {
   return addresses;
 }
 
+bool is_this_computer_a_node() {
+  return ::access("/etc/skep/agent.conf", F_OK) == 0;
+}
+
 }  // namespace skep::coordinator

@@ -22,4 +22,7 @@ void restore_interrupts();
 /// Returns the IPv4 addresses of this machine's interfaces.
 std::vector<std::string> own_addresses();
 
+/// Returns whether an agent of any cluster is installed on this machine.
+bool is_this_computer_a_node();
+
 }  // namespace skep::coordinator

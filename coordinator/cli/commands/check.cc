@@ -2,9 +2,11 @@
 
 #include "coordinator/render/check.h"
 
+#include <algorithm>
 #include <future>
 
 #include "common/reasons/commands.h"
+#include "common/reasons/storage.h"
 #include "common/strings.h"
 #include "coordinator/backup/setup.h"
 #include "coordinator/cli/commands/commands.h"
@@ -19,6 +21,7 @@
 #include "coordinator/inputs/image_inputs.h"
 #include "coordinator/policy/swarm/swarm.h"
 #include "coordinator/remote/preflight.h"
+#include "coordinator/runtime/this_process.h"
 
 namespace skep::coordinator {
 namespace {
@@ -51,6 +54,23 @@ CheckResult recommend_single_writer() {
                "If applications write to several members, add `single_writer: false` instead."}});
 }
 
+/// Before the first `skep up`, only the addresses tell that this computer will be a node.
+bool runs_on_node(const Config& config) {
+  const std::vector<std::string> addresses = own_addresses();
+  return is_this_computer_a_node() ||
+         std::ranges::any_of(config.nodes, [&](const NodeConfig& node) {
+           return contains(addresses, node.private_address);
+         });
+}
+
+CheckResult warn_of_state_on_node() {
+  return CheckResult::warn(
+      Check::Disks, Reason::CoordinatorDefeatsTang,
+      "the coordinator runs on a node, so Tang is no protection",
+      {.cause = "The state on this node's system disk opens the data disks of all nodes.",
+       .fix = {"Run Skep on a machine that is not a node, or encrypt this system disk yourself."}});
+}
+
 /// Also checks the sizes of the machines that `skep up` would buy.
 Result<CheckResults> check_provider(const ClusterContext& context) {
   ASSIGN_OR_RETURN(const auto provider, make_provider(context));
@@ -81,6 +101,9 @@ Result<CheckResults> run_all_checks(const ClusterContext& context) {
     results.push_back(
         CheckResult::warn(Check::Images, problem.reason, problem.message, problem.explanation));
   }
+  if (context.config.disk.encryption.mode == protocol::Encryption::Tang &&
+      runs_on_node(context.config))
+    results.push_back(warn_of_state_on_node());
   if (const auto access = check_state_access(context); !access) {
     results.push_back(
         CheckResult::warn(Check::Ssh, access.error().reason, "only skep.yaml was checked",
