@@ -104,8 +104,7 @@ Requests Monitor::on_results(const Node& node, Results results, Tick now) {
   }
   if (step_ == Step::InspectDocker) {
     on_docker_unit(results[0], now);
-    if (const auto claim = claim_from_result(results[1]); claim && *claim)
-      disk_keys_ = (*claim)->keys;
+    if (const auto claim = claim_from_result(results[1]); claim && *claim) claim_ = *claim;
     step_ = Step::Probe;
     return requests;
   }
@@ -130,11 +129,11 @@ Probes Monitor::probes_for(const Precondition& precondition, const Node& node) c
   if (when != When::Always && docker_.active != "active") return {};
   if (when == When::MemberRuns && !member.answered && !member.may_serve) return {};
   if (when == When::ViewComplete && !view_complete) return {};
-  return precondition.probes(with_disk_keys(node));
+  return precondition.probes(with_claim(node));
 }
 
-Node Monitor::with_disk_keys(Node node) const {
-  node.disk_keys = disk_keys_;
+Node Monitor::with_claim(Node node) const {
+  node.claim = claim_ ? &*claim_ : nullptr;
   return node;
 }
 
@@ -153,7 +152,7 @@ void Monitor::on_docker_unit(const EffectResult& result, Tick now) {
 void Monitor::on_probes(const Node& node, Results results, Tick now, Requests& requests) {
   for (const auto& [precondition, count] : probed_) {
     Finding finding =
-        count == 0 ? std::nullopt : precondition->check(with_disk_keys(node), results.first(count));
+        count == 0 ? std::nullopt : precondition->check(with_claim(node), results.first(count));
     results = results.subspan(count);
     // The member may have stopped, or a peer may have failed, while the probes ran.
     if (finding && *finding && probes_for(*precondition, node).empty()) finding->reset();

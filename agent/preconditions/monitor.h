@@ -61,7 +61,7 @@ class Monitor {
   };
 
   Probes probes_for(const Precondition& precondition, const Node& node) const;
-  Node with_disk_keys(Node node) const;
+  Node with_claim(Node node) const;
   void on_docker_unit(const EffectResult& result, Tick now);
   void on_probes(const Node& node, Results results, Tick now, Requests& requests);
   void on_repair(const EffectResult& result, Tick now);
@@ -81,7 +81,7 @@ class Monitor {
   Tick slow_probes_due_{};
   Tick table_probes_due_{};
   UnitStatus docker_;
-  std::vector<DiskKey> disk_keys_;
+  std::optional<Claim> claim_;
   std::vector<std::pair<const Precondition*, std::size_t>> probed_;  // With its number of effects.
   std::deque<std::pair<ReasonCode, Repair>> repairs_;                // Still to do in this round.
   std::map<ReasonCode, Unmet> unmet_;

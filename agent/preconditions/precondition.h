@@ -26,8 +26,8 @@ struct Node {
   const protocol::GaleraSample& member;
   bool task_running = false;
   bool has_many_tables = false;
-  bool proxy_forwards = false;  // The proxy says that its ports are open, and lead to a member.
-  std::span<const DiskKey> disk_keys{};  // The monitor reads them before each round.
+  bool proxy_forwards = false;   // The proxy says that its ports are open, and lead to a member.
+  const Claim* claim = nullptr;  // Of the data disk. The monitor reads it before each round.
 
   /// Returns the command line with which the operator runs `command` on this node.
   std::string ssh(const std::string& command) const {

@@ -1,6 +1,7 @@
 #include "agent/reconcilers/shared/luks.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "agent/effects/results.h"
@@ -88,6 +89,20 @@ RunTool probe_binding(const std::string& url, const std::string& thumbprint) {
 RunTool probe_server(const std::string& url, const std::string& thumbprint) {
   return {.argv = {"curl", "--silent", "--show-error", "--fail", "--max-time", "3", "--output",
                    "/dev/null", url + "/adv/" + thumbprint}};
+}
+
+RunTool probe_unlocking(const Claim& claim, const DiskKey& key) {
+  // curl gives up on a dead server much sooner than Clevis.
+  constexpr const char* kScript = R"(device=$1 slot=$2; shift 2
+"$@" && clevis luks pass -d "$device" -s "$slot" > /dev/null)";
+  std::vector<std::string> argv{"sh",
+                                "-c",
+                                kScript,
+                                "try-unlock",
+                                "/dev/disk/by-uuid/" + planned_uuid(claim),
+                                std::to_string(key.slot)};
+  std::ranges::move(probe_server(key.url, key.thumbprint).argv, std::back_inserter(argv));
+  return with_clevis(std::move(argv));
 }
 
 std::vector<Effect> probe_unlock_keys(const Claim& claim, const std::string& partition) {

@@ -129,8 +129,6 @@ TEST_F(PreconditionsTest, NoticesThatTheAddressHasChanged) {
 }
 
 TEST_F(PreconditionsTest, TellsOneTangServerThatIsDownFromAll) {
-  context.spec.disk.encryption = {protocol::Encryption::Tang,
-                                  {{"http://a", "1"}, {"http://b", "2"}}};
   const Claim claim{.encrypted = true,
                     .keys = {{8, DiskKey::Kind::Recovery},
                              {9, DiskKey::Kind::Tang, "", "http://a", "1"},
@@ -152,6 +150,14 @@ TEST_F(PreconditionsTest, AsksTheTangServerOfTheDiskWhateverTheSpecSays) {
   answers["http://a/adv/1"] = ToolResult{.status = 7};
   EXPECT_THAT(run(2min), ElementsAre(Reason::DiskCannotUnlock));
   context.spec.disk.encryption = {protocol::Encryption::Tang, {{"http://not-bound", "2"}}};
+  EXPECT_THAT(run(2min), ElementsAre(Reason::DiskCannotUnlock));
+}
+
+TEST_F(PreconditionsTest, AServerThatAnswersMustAlsoUnlockTheDisk) {
+  const Claim claim{.encrypted = true, .keys = {{9, DiskKey::Kind::Tang, "", "http://a", "1"}}};
+  answers["disk-claim"] = FileContents{encode_claim(claim)};
+  answers["disk-keys"] = DirectoryListing{};
+  answers["clevis luks pass"] = Error{Code::TimedOut, "timed out"};
   EXPECT_THAT(run(2min), ElementsAre(Reason::DiskCannotUnlock));
 }
 
