@@ -58,7 +58,7 @@ struct Change {
   std::vector<Effect> followed_by;
   /// If set, turns a tool's nonzero exit status into the outcome of the pass.
   std::function<Diagnosis(const ToolResult&)> diagnose;
-  /// If set, a later reconciler whose input this change alters, as a new spec would.
+  /// If set, another reconciler whose input this change alters, as a new spec would.
   std::string_view affects{};
 };
 

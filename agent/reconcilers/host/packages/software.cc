@@ -27,7 +27,9 @@ Decision restore_configuration(const Facts& facts, const Desired& desired) {
 
 }  // namespace
 
-SoftwareReconciler::SoftwareReconciler(const Context& context) : down_(context.spec.down) {
+SoftwareReconciler::SoftwareReconciler(const Context& context)
+    : down_(context.spec.down),
+      uses_tang_(context.spec.disk.encryption.mode == protocol::Encryption::Tang) {
   const protocol::NodeSpec& spec = context.spec;
   if (down_) {
     if (spec.purge && detect_backend(context.host)) purge_ = make_desired(context);
@@ -52,7 +54,13 @@ std::vector<Effect> SoftwareReconciler::follow_up_probes(
 }
 
 Result<Decision> SoftwareReconciler::decide(std::span<const EffectResult> results) const {
-  if (installer_) return installer_->decide(results);
+  if (installer_) {
+    auto decision = installer_->decide(results);
+    // An encrypted disk that is to be bound to Tang may be waiting for Clevis.
+    if (auto* change = decision && uses_tang_ ? std::get_if<Change>(&*decision) : nullptr)
+      change->affects = protocol::reconciler::kEncryption;
+    return decision;
+  }
   if (!purge_) return Satisfied{};
   ASSIGN_OR_RETURN(auto facts, read(*purge_, results));
   return restore_configuration(facts, *purge_);

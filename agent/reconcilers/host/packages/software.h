@@ -27,6 +27,7 @@ class SoftwareReconciler : public Reconciler {
 
  private:
   bool down_;
+  bool uses_tang_;
   // At most one of these is set. Neither is if there is nothing to do.
   std::optional<PackagesReconciler> installer_;
   std::optional<Desired> purge_;
