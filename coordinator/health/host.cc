@@ -11,6 +11,7 @@
 #include "common/reasons/certificates.h"
 #include "common/reasons/docker.h"
 #include "common/reasons/health.h"
+#include "common/reasons/storage.h"
 #include "common/time.h"
 #include "coordinator/model/limits.h"
 
@@ -77,6 +78,15 @@ void check_reconciler_warnings(const NodeState& node, Conditions& conditions) {
   }
 }
 
+/// The node can only wait, so it would otherwise look like any other whose member is down.
+void check_disk_lock(const NodeState& node, Conditions& conditions) {
+  const ReconcilerStatus* encryption = node.reconciler(protocol::reconciler::kEncryption);
+  if (encryption == nullptr || encryption->report.reason != Reason::DiskLocked) return;
+  const protocol::Report& report = encryption->report;
+  conditions.relay(report.reason, report.message, Severity::Warning).explanation =
+      report.explanation;
+}
+
 /// Without a time server, nothing else would reveal that the clock drifts.
 void check_time_sync(const NodeState& node, Conditions& conditions) {
   const ReconcilerStatus* time = node.reconciler(protocol::reconciler::kTime);
@@ -117,6 +127,7 @@ void check_host_health(const NodeState& node, const Trend& trend, Now now, Condi
   check_preconditions(health, conditions);
   check_volumes(health, trend, now, conditions);
   check_reconciler_warnings(node, conditions);
+  check_disk_lock(node, conditions);
   check_time_sync(node, conditions);
   for (std::size_t i = 0; i < std::min(health.drift.size(), kMaxDriftConditions); ++i) {
     const std::string& drift = health.drift[i];

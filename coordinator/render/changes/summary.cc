@@ -97,6 +97,20 @@ std::string manager_warnings_text(const View& view, const Style& style) {
   return text.empty() ? "" : "\n" + text;
 }
 
+/// A node serves with the disk or the keys that it has, so disks.encryption can look applied.
+std::string encryption_warnings_text(const View& view, const Style& style) {
+  std::string text;
+  for (const NodeView& node : view.nodes) {
+    const auto disk = std::ranges::find(node.reconcilers, protocol::reconciler::kEncryption,
+                                        &ReconcilerView::name);
+    if (disk == node.reconcilers.end() || disk->reason == Reason::None) continue;
+    const std::string& name = node.name.value;
+    text += hanging_text(paint(style, Color::Warning, "WARNING") + "  ",
+                         name + ": " + disk->message + ". Run `skep why " + name + "`.", style);
+  }
+  return text.empty() ? "" : "\n" + text;
+}
+
 /// The result of `up --until STAGE`.
 std::string stage_summary(const View& view, const Style& style) {
   return summary_headline(
@@ -149,7 +163,8 @@ std::string up_summary_text(const View& view, const Style& style, const std::str
   return accounts +
          (is_fully_serving(view) ? serving_summary(view, via_service, style)
                                  : stage_summary(view, style)) +
-         manager_warnings_text(view, style) + latched_conditions_text(view, style);
+         manager_warnings_text(view, style) + encryption_warnings_text(view, style) +
+         latched_conditions_text(view, style);
 }
 
 std::string recover_summary_text(const View& view, const Style& style, const std::string& retry,

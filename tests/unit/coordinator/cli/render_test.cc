@@ -5,6 +5,7 @@
 
 #include "common/json.h"
 #include "common/reasons/health.h"
+#include "common/reasons/storage.h"
 #include "common/strings.h"
 #include "coordinator/model/ledger/event_json.h"
 #include "coordinator/render/changes/guests.h"
@@ -180,6 +181,15 @@ TEST(RenderTest, UpShowsTheLatchedConditionsThatItClears) {
                                      .reason = Reason::CommittedRowsLost,
                                      .message = "rows are lost"});
   EXPECT_THAT(up_summary_text(view, kPlain), HasSubstr("\nCRITICAL  rows are lost\n"));
+}
+
+TEST(RenderTest, UpWarnsOfADiskThatLacksItsNewKeys) {
+  View view = sample::healthy();
+  view.nodes[1].reconcilers.push_back({.name = protocol::reconciler::kEncryption,
+                                       .state = protocol::ReconcilerState::Ready,
+                                       .message = "keys are missing",
+                                       .reason = Reason::DiskKeysOutdated});
+  EXPECT_THAT(up_summary_text(view, kPlain), HasSubstr("WARNING  sw2: keys are missing"));
 }
 
 TEST(RenderTest, SummarizesDown) {

@@ -9,6 +9,7 @@
 #include "common/reasons/galera.h"
 #include "common/reasons/health.h"
 #include "common/reasons/operations.h"
+#include "common/reasons/storage.h"
 #include "common/strings.h"
 #include "coordinator/health/consistency.h"
 #include "coordinator/health/member.h"
@@ -768,6 +769,14 @@ TEST_F(HealthMonitorTest, ForecastsWhenVolumeWillBeFull) {
   health(1).disk_percent["mysql"] = 96;
   advance(kHeartbeatInterval);
   EXPECT_EQ(node_health(1).message, "sw1: volume mysql is 96 % full");
+}
+
+TEST_F(HealthMonitorTest, NamesALockedDisk) {
+  protocol::Report& report = fleet.find(node(1))->reconcilers["encryption"].report;
+  report.state = protocol::ReconcilerState::Waiting;
+  report.reason = Reason::DiskLocked;
+  advance(kHeartbeatInterval);
+  EXPECT_EQ(node_health(1).reason, Reason::DiskLocked);
 }
 
 TEST_F(HealthMonitorTest, WarnsOnUnsynchronizedClock) {
