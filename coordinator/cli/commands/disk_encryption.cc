@@ -23,8 +23,9 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   ASSIGN_OR_RETURN(const auto view, read_view(context));
   RETURN_IF_ERROR(check_no_unique_rows(view, params.nodes));
 
-  print_stderr("Each unencrypted node of " + join_names(params.nodes) +
-               " will in turn be drained and rebooted.\nIt overwrites its whole data disk, and "
+  print_stderr("Unless they are encrypted already, these nodes are drained and rebooted in turn: " +
+               join_names(params.nodes) +
+               ".\nEach overwrites its whole data disk, and "
                "gets a full copy of the data from another member (SST).\n");
   print_stderr("Its binary logs are lost, so keep replicas connected and up to date.\n");
   if (view.copy_time) print_stderr("Each copy takes " + estimate_text(*view.copy_time) + ".\n");

@@ -72,7 +72,7 @@ PlanLine with_consequence(PlanLine line, ApplyBy apply, const std::vector<std::s
     case ApplyBy::NewDisk:
       return note("applies only to new disks");
     case ApplyBy::EncryptDisk:
-      return note("existing disks need `skep disk encrypt`, and are never decrypted");
+      return note("unencrypted disks need `skep disk encrypt`; none is ever decrypted");
     case ApplyBy::EmptyDocker:
       return note("existing nodes keep theirs until `skep replace` or `skep rebuild`");
     case ApplyBy::NewSpace:

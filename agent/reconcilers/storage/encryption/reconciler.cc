@@ -80,8 +80,8 @@ Explanation explain_locked_disk(const Facts& facts) {
               "the node continues as soon as it gets a key.",
           .evidence = describe_key_failures(facts),
           .fix = {"Start one of the Tang servers, if the disk is bound to any.",
-                  "If the keys are lost for good, set other servers in disks.tang, or "
-                  "`encryption: system-disk`. Then run `skep up`."}};
+                  "If the keys are lost for good, set other servers in disks.tang, or remove "
+                  "it and set `encryption: system-disk`. Then run `skep up`."}};
 }
 
 Change unlock(const Facts& facts) {

@@ -76,7 +76,7 @@ std::string describe_change(ApplyBy apply) {
     case ApplyBy::NewDisk:
       return "applies only to new disks";
     case ApplyBy::EncryptDisk:
-      return "applies to new disks; existing ones need `skep disk encrypt`";
+      return "applies to new and to encrypted disks; the others need `skep disk encrypt`";
     case ApplyBy::NewSpace:
       return "applies only to new or enlarged disks";
     case ApplyBy::EmptyDocker:
