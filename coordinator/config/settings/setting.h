@@ -83,7 +83,7 @@ inline constexpr Range kPortRange{1, 65535};
 class IntegerPointer {
  public:
   template <typename T, typename = std::enable_if_t<std::is_integral_v<T> || std::is_enum_v<T>>>
-  IntegerPointer(T* target)
+  IntegerPointer(T* target)  // NOLINT(google-explicit-constructor)
       : target_(target),
         get_([](const void* p) { return static_cast<std::uint64_t>(*static_cast<const T*>(p)); }),
         set_([](void* p, std::uint64_t value) { *static_cast<T*>(p) = static_cast<T>(value); }) {}

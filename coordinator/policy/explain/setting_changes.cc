@@ -30,6 +30,12 @@ PlanValues list_settings(Config compared, const Config& other,
   return config::plan_values(settings);
 }
 
+std::string describe_restart(const std::string& service, const std::vector<std::string>& serving) {
+  if (serving.empty()) return "applied as the nodes come up";
+  const char* kind = serving.size() == 1 ? "restart of " : "rolling restart of ";
+  return kind + service + ": " + join(serving, ", ");
+}
+
 /// Completes `line` with the effect that applying it has on the `serving` nodes.
 PlanLine with_consequence(PlanLine line, ApplyBy apply, const std::vector<std::string>& serving) {
   const auto note = [&](const char* consequence) {
@@ -38,28 +44,22 @@ PlanLine with_consequence(PlanLine line, ApplyBy apply, const std::vector<std::s
   };
   const auto restart = [&](const std::string& service) {
     line.disruptive = !serving.empty();
-    const char* kind = serving.size() == 1 ? "restart of " : "rolling restart of ";
-    line.consequence = serving.empty() ? "applied as the nodes come up"
-                                       : kind + service + ": " + join(serving, ", ");
+    line.consequence = describe_restart(service, serving);
+    return line;
   };
   switch (apply) {
     case ApplyBy::Online:
       return note("applied online");
     case ApplyBy::RestartMariaDb:
-      restart("MariaDB");
-      break;
+      return restart("MariaDB");
     case ApplyBy::RestartConsul:
-      restart("Consul");
-      break;
+      return restart("Consul");
     case ApplyBy::RestartDocker:
-      restart("Docker and MariaDB");
-      break;
+      return restart("Docker and MariaDB");
     case ApplyBy::RestartProbe:
-      restart("the network probe");
-      break;
+      return restart("the network probe");
     case ApplyBy::RestartProxy:
-      restart("the proxy");
-      break;
+      return restart("the proxy");
     case ApplyBy::ChangeRoles:
       line.disruptive = !serving.empty();
       return note("Consul restarts where the role changes, and with classic managers also Docker");
