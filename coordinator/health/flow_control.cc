@@ -127,7 +127,6 @@ bool check_late_member(const PolicyInput& input, const NodeState& node, Conditio
 // Finds a member that is denied CPU time. Such a member is late to acknowledge write sets, which
 // delays every commit without any flow control (agent/workload/README.md).
 
-constexpr std::uint32_t kStarvedPercent = 50;
 /// After this many samples, the kernel's average no longer reflects the member's start.
 constexpr std::uint32_t kSettledSamples = 10;
 

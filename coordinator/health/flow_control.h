@@ -11,6 +11,9 @@
 
 namespace skep::coordinator {
 
+/// A member lacks CPU time if all its threads wait for that during this share of the time.
+inline constexpr std::uint32_t kStarvedPercent = 50;
+
 /// Returns `fix` between the two remedies for any member that holds back the others: first to do
 /// without it for a while, and last to replace it.
 std::vector<std::string> with_ejection(const PolicyInput& input, const NodeId& node,

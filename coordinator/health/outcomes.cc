@@ -8,6 +8,7 @@
 #include "common/machine_name.h"
 #include "common/reasons/health.h"
 #include "common/strings.h"
+#include "coordinator/health/flow_control.h"
 #include "coordinator/health/site.h"
 #include "coordinator/model/nodes/episodes.h"
 #include "coordinator/model/nodes/routing.h"
@@ -19,8 +20,9 @@ namespace {
 /// Recurring pauses count once they add up to this, and to a tenth of the time.
 constexpr Duration kMinPausedTime{8'000};
 constexpr int kMaxSpanPerPausedTime = 10;
-/// Commits are slow if they take this many times as long as usual, and long enough to notice.
-constexpr int kSlowCommitFactor = 10;
+/// Commits are slow if they take this many times as long as usual, and long enough to notice. The
+/// factor matters only where they are never quick, as between distant zones or under heavy load.
+constexpr int kSlowCommitFactor = 4;
 constexpr Duration kMinSlowCommit{250};
 /// Four of the agent's samples.
 constexpr Duration kMinErrorTime{16'000};
@@ -51,6 +53,18 @@ Explanation explain_unknown_cause(const NodeId& witness) {
               "and for any schema change or large transaction before it.",
           .evidence = {"measured on " + witness.value},
           .fix = {"skep top  # see what the members are doing", "skep check  # test the network"}};
+}
+
+/// A member that has the most work is never called slow, although it may be kept from running.
+std::optional<Suspect> suspect_cpu_shortage(const NodeState& witness) {
+  const std::uint32_t stalled = current_workload(witness)->cpu_stall_percent.value_or(0);
+  if (stalled < kStarvedPercent) return std::nullopt;
+  const std::string& machine = witness.name.value;
+  return Suspect{
+      fmt::format("MariaDB on {} waits for the CPU {} % of the time", machine, stalled),
+      {.cause = "The machine has more work than its processors can do, or a CPU limit.",
+       .fix = {"skep ssh " + machine + " -- top -b -n 1  # look for other busy processes",
+               "skep queries  # see which statements cost the most"}}};
 }
 
 /// The text comes from a node, and originally from a client.
@@ -196,9 +210,10 @@ void check_commits(const Fleet& fleet, Tick now, const std::optional<Suspect>& s
                                 whole_seconds(pauses.time), whole_seconds(pauses.span))
                   : fmt::format("commits on {} take {} ms instead of the usual {} ms",
                                 witness.name.value, latency.recent.count(), latency.usual.count());
-  message += ": " + (suspect ? suspect->summary : "the cause is unknown");
+  const auto cause = suspect || interrupted ? suspect : suspect_cpu_shortage(witness);
+  message += ": " + (cause ? cause->summary : "the cause is unknown");
   conditions.add(interrupted ? Reason::CommitsInterrupted : Reason::CommitsSlow, std::move(message))
-      .explanation = suspect ? suspect->explanation : explain_unknown_cause(witness.name);
+      .explanation = cause ? cause->explanation : explain_unknown_cause(witness.name);
 }
 
 void check_client_outcomes(const NodeState& node, Conditions& conditions) {

@@ -121,9 +121,23 @@ TEST_F(OutcomesTest, CommitsAreSlowOnlyIfTheyAreBothUnusuallyAndNoticeablySo) {
     return findings();
   };
   EXPECT_EQ(with_latency(100ms, 1ms), "");
-  EXPECT_EQ(with_latency(400ms, 60ms), "");
+  EXPECT_EQ(with_latency(400ms, 150ms), "");
   EXPECT_EQ(with_latency(400ms, 0ms), "");
   EXPECT_EQ(with_latency(400ms, 3ms), ":CommitsSlow");
+  EXPECT_EQ(with_latency(400ms, 60ms), ":CommitsSlow");
+}
+
+TEST_F(OutcomesTest, SlowCommitsNameAWriterThatWaitsForTheCpu) {
+  outcomes(1).commit_latency = {400ms, 3ms};
+  auto& stalled = fleet.find(node(1))->health->workload->cpu_stall_percent;
+  stalled = 20;
+  findings();
+  EXPECT_THAT(last.message, testing::EndsWith("the cause is unknown"));
+  stalled = 70;
+  findings();
+  EXPECT_THAT(last.message, testing::EndsWith("waits for the CPU 70 % of the time"));
+  findings(Suspect{"session 7 holds a lock", {}});
+  EXPECT_THAT(last.message, testing::EndsWith("session 7 holds a lock"));
 }
 
 TEST_F(OutcomesTest, TheWitnessIsTheWriterUnlessAllOthersHaveSeenMore) {
