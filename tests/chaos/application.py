@@ -20,7 +20,9 @@ from checks import SLOW_REQUEST, Purchase, Setback
 WRITER_PORT, READER_PORT = 3307, 3308
 CLIENTS = {"writes": 6, "reads": 6}
 CUSTOMERS, PRODUCTS = 64, 20_000
-THINK_TIME = 0.25  # Seconds between two requests of a client.
+# Seconds between two requests of a client. With half of that, four nodes and a migration saturate
+# two cores, and requests are slow without any fault.
+THINK_TIME = 0.5
 CONNECTION_LIFETIME = (5, 15)  # Seconds, at least and at most.
 ATTEMPTS = 5
 CONFLICTS = {1020, 1213}  # The errors after which the guide says to repeat the transaction.
@@ -85,7 +87,7 @@ class Application:
         for number in range(CLIENTS["writes"]):
             clients.append(("writes", number, WRITER_PORT, self._buy, THINK_TIME))
         for number in range(CLIENTS["reads"]):
-            clients.append(("reads", number, READER_PORT, self._browse, 2 * THINK_TIME))
+            clients.append(("reads", number, READER_PORT, self._browse, 1.5 * THINK_TIME))
         for client in clients:
             threading.Thread(target=self._run_client, args=client, daemon=True).start()
 

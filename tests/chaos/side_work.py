@@ -30,6 +30,10 @@ CHANGES = (
 RETIRE = ("RENAME TABLE review TO old_review", "DROP TABLE old_review")
 CLEAN_UP = ("DROP TABLE IF EXISTS review, old_review", "DROP DATABASE IF EXISTS test")
 
+# Seconds between two steps. Migrations block writes, so back to back they would be a fault of their
+# own. The rest after each is therefore twice as long as it took, within these bounds.
+MIN_REST, MAX_REST = 1, 15
+
 
 class SideWork:
     """Runs "migrations" or "corpus" in the background. Either simply goes on after an error."""
@@ -41,6 +45,7 @@ class SideWork:
         self.last_step_at = time.time()  # When the latest one ended.
         self._stopping = threading.Event()
         self._step = {"migrations": self._migrate, "corpus": self._send_corpus_file}[kind]
+        self._rest = MIN_REST
         self._thread = threading.Thread(target=self._run, daemon=True)
         self._thread.start()
 
@@ -52,7 +57,7 @@ class SideWork:
         return self._thread.is_alive()
 
     def _run(self):
-        while not self._stopping.wait(1):
+        while not self._stopping.wait(self._rest):
             self._step()
             self.last_step_at = time.time()
         wait_for(lambda: self._send(CLEAN_UP) or self._application.is_stopped(), 900, interval=2)
@@ -66,7 +71,9 @@ class SideWork:
         return False
 
     def _migrate(self):
+        began = time.monotonic()
         self._send([CLEAN_UP[0], CREATE, *self._random.sample(CHANGES, 4), *RETIRE])
+        self._rest = min(max(2 * (time.monotonic() - began), MIN_REST), MAX_REST)
 
     def _send_corpus_file(self):
         directory = subprocess.check_output([ROOT / "tests/e2e/corpus-files"], text=True).strip()
