@@ -6,6 +6,17 @@
 #include "common/strings.h"
 
 namespace skep::protocol {
+namespace {
+
+/// The port is optional.
+bool is_host_and_port(std::string_view text) {
+  const std::size_t colon = text.find(':');
+  if (text.empty() || colon == 0) return false;
+  return colon == std::string_view::npos ||
+         parse_integer<std::uint16_t>(text.substr(colon + 1)).value_or(0) != 0;
+}
+
+}  // namespace
 
 void EncryptionSpec::forget_passphrases() {
   for (RecoveryKey& key : recovery_keys) key.passphrase = {};
@@ -18,8 +29,9 @@ RecoveryKey recovery_key(const Secret& cluster_secret, const NodeId& machine) {
 }
 
 bool is_tang_url(std::string_view text) {
-  const bool has_scheme = text.starts_with("http://") || text.starts_with("https://");
-  return has_scheme && !text.ends_with('/') &&
+  if (!text.starts_with("http://") && !text.starts_with("https://")) return false;
+  const std::string_view rest = text.substr(text.find("//") + 2);
+  return is_host_and_port(rest.substr(0, rest.find('/'))) && !text.ends_with('/') &&
          std::ranges::all_of(text, [](char c) { return is_letter_digit_or("/:._~-", c); });
 }
 

@@ -29,6 +29,10 @@ TEST(EncryptionConfigTest, RejectsWhatCouldNotUnlockOrWouldTrustAnyServer) {
       "encryption: tang, tang: {'http://t': any}",
       "encryption: tang, tang: {'http://t': }",
       "encryption: tang, tang: {'http://t/': " + kThumbprint + "}",
+      "encryption: tang, tang: {'http://:7500': " + kThumbprint + "}",
+      "encryption: tang, tang: {'http:///t': " + kThumbprint + "}",
+      "encryption: tang, tang: {'http://t:75000': " + kThumbprint + "}",
+      "encryption: tang, tang: {'http://t:port': " + kThumbprint + "}",
       "encryption: tang, tang: {'http://t\"': " + kThumbprint + "}",
       "encryption: system-disk, tang: {'http://t': " + kThumbprint + "}",
       "encryption: system-disk, layout: plain"};
