@@ -43,6 +43,11 @@ Result<int> execute(const Invocation& invocation, const ClusterContext& context,
   if (invocation.json) return Error{Code::Invalid, "this command has no JSON output"};
   ASSIGN_OR_RETURN(const auto node, context.node(options.node));
   ASSIGN_OR_RETURN(const auto ledger, read_ledger(context));
+  if (context.config.disk.encryption.mode == protocol::Encryption::None) {
+    print_stderr(
+        "skep.yaml has no disks.encryption. This passphrase is of use only if the disk was "
+        "encrypted earlier.\n");
+  }
   // In every phase of a rotation, all disks have the active version.
   const std::uint64_t version = credential_state(ledger->facts(), Credential::DiskKeys).active();
   ASSIGN_OR_RETURN(const auto material,
