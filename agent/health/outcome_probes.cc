@@ -232,6 +232,7 @@ protocol::Outcomes report_outcomes(const HealthState& state, Tick now) {
   const OutcomeHistory& history = state.outcomes;
   protocol::Outcomes outcomes{.commit_pauses = history.commit_pauses.report(now),
                               .commit_latency = history.commit_latency.summary(),
+                              .disk_waits = history.disk_waits.report(now),
                               .lock_waits = history.lock_waits.report(now),
                               .server_errors = history.server_errors.report(now)};
   if (!outcomes.lock_waits.empty()) outcomes.last_lock_holder = history.last_lock_holder;

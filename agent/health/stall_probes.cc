@@ -16,6 +16,10 @@ namespace {
 constexpr Duration kBlockerTimeout{3'000};
 /// Each timeout leaves behind a process that cannot be killed.
 constexpr Duration kDiskWriteTimeout = std::chrono::minutes(30);
+constexpr Duration kDiskWriteInterval{1'000};
+constexpr Duration kMinDiskWait{500};
+/// A disk that stalls only briefly is caught the next time, so it is watched after a pause.
+constexpr Duration kDiskWatchTime{20'000};
 /// Shorter waits are common, and not worth a search for their cause.
 constexpr Duration kMinSuspiciousWait{2'000};
 /// How long a table lock may stop the commits of the whole cluster, once its holder is known.
@@ -118,7 +122,9 @@ bool DiskWriteProbe::enabled(const HealthState& state) const {
   if (state.arbitrator() || !state.member_expected() || state.context.spec.paused) return false;
   // The others soon evict a member whose disk hangs, and it then neither stops nor starts.
   const bool out_of_service = state.good_samples == 0 && state.highest_seqno >= 0;
-  return state.run.blocked_since || out_of_service;
+  const bool has_paused =
+      state.member_at && state.outcomes.commit_pauses.has_recent(kDiskWatchTime, *state.member_at);
+  return state.run.blocked_since || has_paused || out_of_service;
 }
 
 Effect DiskWriteProbe::request(const HealthState& state) const {
@@ -133,9 +139,12 @@ void DiskWriteProbe::on_start(HealthState& state, Tick now) const {
   state.disk_write_since = now;
 }
 
-Duration DiskWriteProbe::on_result(const EffectResult&, HealthState& state, Tick) const {
+Duration DiskWriteProbe::on_result(const EffectResult&, HealthState& state, Tick now) const {
+  const Tick started = std::max(state.disk_write_since.value_or(now), state.awake_since);
   state.disk_write_since.reset();
-  return kHeartbeatInterval;
+  if (now - started >= kMinDiskWait) state.outcomes.disk_waits.add(started, now);
+  state.outcomes.disk_waits.end();
+  return kDiskWriteInterval;
 }
 
 }  // namespace skep::agent

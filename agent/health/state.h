@@ -130,6 +130,7 @@ struct MemberRun {
 struct OutcomeHistory {
   workload::EpisodeLog commit_pauses;
   workload::LatencyHistory commit_latency;
+  workload::EpisodeLog disk_waits;
   workload::EpisodeLog lock_waits;
   std::optional<protocol::Blocker> last_lock_holder;
   workload::EpisodeLog server_errors;

@@ -171,6 +171,26 @@ Cause blame_disk(const NodeState& node) {
           .explanation = full->explanation};
 }
 
+/// Finds a data volume that stalls again and again, each time too briefly for blame_disk(). Work
+/// that all members do, such as a schema change, slows all their volumes alike.
+std::optional<Suspect> find_stalling_disk(const Fleet& fleet) {
+  const auto waits = [](const NodeState& node) {
+    const bool has_sample = node.phase == Phase::Online && node.health;
+    return has_sample ? current_series(node.health->outcomes.disk_waits) : Series{};
+  };
+  for (const NodeState& node : fleet.nodes) {
+    const Series own = waits(node);
+    const bool stands_out = std::ranges::all_of(fleet.nodes, [&](const NodeState& other) {
+      return &other == &node || 2 * waits(other).time < own.time;
+    });
+    if (!own.is_recurring() || !stands_out) continue;
+    return Suspect{fmt::format("the data volume of {} has stalled {} times in {}", node.name.value,
+                               own.count, whole_seconds(own.span)),
+                   explain_hung_disk(node.name)};
+  }
+  return std::nullopt;
+}
+
 Cause blame_member(const NodeState& node) {
   const protocol::StallReport& report = node.health->stall;
   if (report.blocker) {
@@ -275,6 +295,10 @@ void StallChecker::evaluate(const Fleet& fleet, Tick now, Conditions& conditions
   if (is_news) {
     suspect_ = {cause.summary, cause.explanation,
                 cause.rank == CauseRank::Lock && cause.names_client};
+    suspected_at_ = now;
+  }
+  if (auto disk = find_stalling_disk(fleet)) {
+    suspect_ = std::move(disk);
     suspected_at_ = now;
   }
   if (blocked < kMinStall) {

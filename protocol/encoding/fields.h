@@ -320,6 +320,7 @@ template <Is<Outcomes> M, typename F>
 void fields(M& m, F&& f) {
   f("commit_pauses", m.commit_pauses);
   f("commit_latency", m.commit_latency);
+  f("disk_waits", m.disk_waits);
   f("lock_waits", m.lock_waits);
   f("last_lock_holder", m.last_lock_holder);
   f("server_errors", m.server_errors);

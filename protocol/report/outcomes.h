@@ -64,6 +64,7 @@ struct PeerHistory {
 struct Outcomes {
   Episodes commit_pauses{};  // A commit on this member would have waited for a second or more.
   CommitLatency commit_latency{};
+  Episodes disk_waits{};  // A small write was slow. This is measured only while commits pause.
   Episodes lock_waits{};  // A client had been waiting for a row or a table for over a second.
   std::optional<Blocker> last_lock_holder{};  // It may have released its locks since.
   Episodes server_errors{};                   // Clients' statements failed with a ServerError.

@@ -166,6 +166,7 @@ Outcomes sample_outcomes() {
   const Episodes episodes{{Duration{9'000}, Duration{3'000}}};
   return {.commit_pauses = episodes,
           .commit_latency = {Duration{40}, Duration{3}},
+          .disk_waits = episodes,
           .lock_waits = episodes,
           .last_lock_holder = sample_stall().blocker,
           .server_errors = episodes,

@@ -276,5 +276,15 @@ TEST_F(BlockedCommits, AWriteToTheDiskIsPendingUntilItsResult) {
   EXPECT_EQ(report_stall(state, now + 9s).disk_wait, 0s);
 }
 
+TEST_F(BlockedCommits, SlowWritesToTheDiskAreRemembered) {
+  for (const Duration wait : {2'000ms, 100ms, 1'000ms}) {
+    DiskWriteProbe().on_start(state, now);
+    now += wait;
+    DiskWriteProbe().on_result(EffectResult(ToolResult{}), state, now);
+    now += 1s;
+  }
+  EXPECT_EQ(state.outcomes.disk_waits.report(now), (protocol::Episodes{{4'100ms, 2s}, {1s, 1s}}));
+}
+
 }  // namespace stall_test
 }  // namespace skep::agent

@@ -96,6 +96,19 @@ TEST_F(StallTest, AHungDiskOutranksTheStatementThatWaitsForIt) {
   EXPECT_EQ(last.reason, Reason::VolumeUnresponsive);
 }
 
+TEST_F(StallTest, ADiskThatKeepsStallingBrieflyIsSuspectedUnlessAllDo) {
+  const protocol::Episodes waits{{14s, 2s}, {7s, 2s}, {0s, 2s}};
+  for (NodeState& member : fleet.nodes) member.health->outcomes.disk_waits = waits;
+  EXPECT_EQ(findings(), "");
+  EXPECT_FALSE(checker.recent_suspect(1min, now));
+
+  health(1).outcomes.disk_waits = {protocol::Episode{0s, 1s}};
+  health(3).outcomes.disk_waits.clear();
+  EXPECT_EQ(findings(), "");
+  EXPECT_EQ(checker.recent_suspect(1min, now).value().summary,
+            "the data volume of sw2 has stalled 3 times in 16 s");
+}
+
 TEST_F(StallTest, ASlowSyncDuringATransferIsNoHungDisk) {
   report(2).disk_wait = 9s;
   health(2).galera.transfer = {.in_progress = true, .stalled = 2s};
