@@ -37,10 +37,16 @@ std::string applied_version_path(const ClusterContext& context) {
   return context.state_dir + "/applied.version";
 }
 
-/// Skep 1.0 did not record its version, and lacked these settings. Until `skep up` applies their
-/// defaults, they have the values that describe what it did, and `skep plan` shows the difference.
+/// Earlier releases lacked some settings. Until `skep up` applies their defaults, they have the
+/// values that describe what that release did, and `skep plan` shows the difference.
 void keep_behavior_of_applied_version(const ClusterContext& context, Config& applied) {
-  if (const auto version = read_file(applied_version_path(context)); !version || *version) return;
+  const auto file = read_file(applied_version_path(context));
+  if (!file) return;
+  const std::string version = file->value_or("1.0.0");  // That one did not record it.
+  if (version == kVersion) return;
+  const bool is_1_0 = version.starts_with("1.0.");
+  if (is_1_0 || version.starts_with("1.1.")) applied.backup.replay = false;
+  if (!is_1_0) return;
   applied.slow_member = SlowMemberPolicy::Report;
   applied.watch.verify_data = Duration{0};
   applied.client.transaction_timeout = Duration{0};

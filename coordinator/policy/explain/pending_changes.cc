@@ -19,12 +19,16 @@
 namespace skep::coordinator {
 namespace {
 
-/// What an agent does that those of Skep 1.0 did not. New settings are in config/settings.
-constexpr std::array kNewAgentBehaviors{
+// What the agents have done since a release. New settings are in config/settings.
+constexpr std::array kAgentBehaviorsOf1_1{
     "keep unarchived binlogs beyond backup.binlog.max_local_size",
     "keep MariaDB's temporary files on the data volume, from its next start",
     "raise the limits on open files and connections",
     "make the host wait for MariaDB when it shuts down"};
+constexpr std::array kAgentBehaviorsOf1_2{
+    "restart the proxies one at a time, so that they notice dead clients",
+    "set net.ipv4.tcp_retries2 to 6 for the whole host",
+    "restart a member whose appliers are deadlocked, or whose state transfer has stalled"};
 
 /// Returns "1.1.0" for "1.1.0+4b549beaae1b".
 std::string without_build_id(const std::string& version) {
@@ -154,13 +158,17 @@ void add_agent_upgrades(const std::string& version, View& view) {
     };
     add(from == to ? "install another build of the agent"
                    : "upgrade the agent from " + from + " to " + to);
-    if (!from.starts_with("1.0.")) continue;
-    add("run scheduled events only on the writer");
-    if (view.server_settings && protocol::wants_event_scheduler(view.server_settings->settings)) {
-      view.plan.back().disruptive = true;
-      view.plan.back().consequence = "another rolling restart of MariaDB";
+    if (from == to) continue;
+    const bool is_1_0 = from.starts_with("1.0.");
+    if (is_1_0) {
+      add("run scheduled events only on the writer");
+      if (view.server_settings && protocol::wants_event_scheduler(view.server_settings->settings)) {
+        view.plan.back().disruptive = true;
+        view.plan.back().consequence = "another rolling restart of MariaDB";
+      }
+      std::ranges::for_each(kAgentBehaviorsOf1_1, add);
     }
-    std::ranges::for_each(kNewAgentBehaviors, add);
+    if (is_1_0 || from.starts_with("1.1.")) std::ranges::for_each(kAgentBehaviorsOf1_2, add);
   }
 }
 

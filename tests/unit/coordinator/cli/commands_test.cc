@@ -221,9 +221,15 @@ TEST(ClusterContextTest, NewDefaultsWaitUntilThisVersionAppliesTheConfig) {
     EXPECT_EQ(config.slow_member, SlowMemberPolicy::Report);
     EXPECT_EQ(config.watch.verify_data, Duration{0});
     EXPECT_EQ(config.client.transaction_timeout, Duration{0});
+    EXPECT_FALSE(config.backup.replay);
   }
 
+  ASSERT_TRUE(replace_file(directory / ".skep/applied.version", "1.1.9"));
+  EXPECT_EQ(operating_config(*context).slow_member, SlowMemberPolicy::Auto);
+  EXPECT_FALSE(operating_config(*context).backup.replay);
+
   ASSERT_TRUE(save_applied_config(*context));
+  EXPECT_TRUE(operating_config(*context).backup.replay);
   EXPECT_EQ(operating_config(*context).slow_member, SlowMemberPolicy::Auto);
   EXPECT_EQ(load_applied_context(file)->config.watch, context->config.watch);
 }

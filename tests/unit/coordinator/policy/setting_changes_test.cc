@@ -98,6 +98,13 @@ TEST_F(SettingChangesTest, SaysWhatAgentsOf1_0DidNotDo) {
   EXPECT_TRUE(view.plan.at(1).disruptive);
 }
 
+TEST_F(SettingChangesTest, SaysWhatAgentsOf1_1DidNotDo) {
+  view.nodes = {{.name = node(1), .agent_version = "1.1.0+aaaa"}};
+  add_agent_upgrades("1.2.0+bbbb", view);
+  EXPECT_THAT(plan_text(view, Style{}), HasSubstr("tcp_retries2"));
+  EXPECT_THAT(plan_text(view, Style{}), testing::Not(HasSubstr("scheduled events")));
+}
+
 TEST_F(SettingChangesTest, ALongKeyDoesNotIndentTheOtherLines) {
   view.plan = {{PlanAction::AddSetting, "galera.settings." + std::string(40, 'x'), "ON"},
                {PlanAction::ChangeSetting, "drift", "repair -> report"}};
