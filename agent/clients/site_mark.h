@@ -22,7 +22,7 @@ enum class GateState : std::uint8_t {
 struct SiteMark {
   GateState gate = GateState::Closed;
   std::uint64_t confirmed_epoch = 0;  // In this epoch, the site was confirmed as the primary.
-  std::uint64_t closed_for = 0;       // The ID of the switch for which the member has closed.
+  std::uint64_t closed_for = 0;       // The ID of the switch or forced promotion in progress.
   bool operator==(const SiteMark&) const = default;
 };
 

@@ -203,8 +203,10 @@ Knowledge Keeper::knowledge(Tick now) const {
   if (const protocol::PairedSite* partner = site().partner()) {
     if (const auto row = seen_->reports.find(partner->number); row != seen_->reports.end())
       known.partner_report = row->second;
-    if (const Answer* answer = link_.recent_answer(now))
+    if (const Answer* answer = link_.recent_answer(now)) {
       known.partner_record = answer->sample.record;
+      known.partner_is_promoting = answer->sample.gate.mark.closed_for != 0;
+    }
   }
   return known;
 }

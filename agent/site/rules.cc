@@ -22,7 +22,8 @@ bool is_confirmed(const SiteSpec& spec, const Knowledge& known) {
   const auto confirms = [&](const SiteMark& mark) {
     return mark.gate == GateState::Unmarked || mark.confirmed_epoch == newest.epoch;
   };
-  const bool partner_agrees = known.partner_record && known.partner_record->leadership == newest;
+  const bool partner_agrees = known.partner_record && known.partner_record->leadership == newest &&
+                              !known.partner_is_promoting;
   return spec.partner() == nullptr || partner_agrees || known.confirmed_epoch == newest.epoch ||
          confirms(known.mark) || std::ranges::any_of(known.other_marks, confirms);
 }
@@ -173,6 +174,9 @@ std::optional<SiteMark> wanted_mark(const SiteSpec& spec, const Knowledge& known
   if (role == SiteRole::Primary) return SiteMark{GateState::Open, newest.epoch};
   if (role == SiteRole::Switching)
     return SiteMark{GateState::Closed, newest.epoch, known.record->request};
+  // The record shows a forced promotion only at its end, so the mark must warn the old primary.
+  if (role == SiteRole::Promoting && is_requested(SiteAction::Promote, spec, known))
+    return SiteMark{.gate = GateState::Closed, .closed_for = spec.request->id};
   // A primary keeps serving while its record is being created or repaired.
   if (role == SiteRole::Unknown && newest.primary == spec.number) return std::nullopt;
   return SiteMark{GateState::Closed};

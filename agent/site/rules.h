@@ -28,6 +28,7 @@ struct Knowledge {
   std::size_t members = 1;                 // The number of data members in the spec.
   std::vector<SiteMark> other_marks{};     // Of the others in the Primary Component, a moment ago.
   std::optional<Record> partner_record{};  // As the partner has shown it a moment ago.
+  bool partner_is_promoting = false;       // By the mark in that answer.
   /// What the site has applied for good, once its follower has stopped for a promotion.
   std::optional<GtidPosition> final_position{};
 

@@ -41,6 +41,7 @@ struct Agent {
   std::optional<SiteMark> next_mark;  // Decided, but not yet carried out.
   std::optional<Decision> next_record;
   std::optional<Record> answer;
+  SiteMark answered_mark;
   Duration answered_at{0};
   std::uint64_t confirmed_epoch = 0;
   Duration confirmed_at{0};
@@ -256,7 +257,10 @@ class World {
     for (const Node& peer : site.nodes) {
       if (&peer != &node && peer.member_runs) known.other_marks.push_back(peer.mark);
     }
-    if (now_ - agent.answered_at <= kEvidenceLifetime) known.partner_record = agent.answer;
+    if (now_ - agent.answered_at <= kEvidenceLifetime) {
+      known.partner_record = agent.answer;
+      known.partner_is_promoting = agent.answered_mark.closed_for != 0;
+    }
     if (now_ - agent.confirmed_at <= kEvidenceLifetime)
       known.confirmed_epoch = agent.confirmed_epoch;
     if (site.has_finished) known.final_position.emplace();
@@ -291,6 +295,7 @@ class World {
   void talk(Site& site, Agent& agent, SiteRole role) {
     Site& partner = other(site);
     agent.answer = partner.data().record;
+    agent.answered_mark = partner.nodes[partner.writer].mark;
     agent.answered_at = now_;
     const Record& record = site.data().record;
     if (role == SiteRole::Replica || agent.answer->leadership.epoch < record.leadership.epoch)

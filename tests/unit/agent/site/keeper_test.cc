@@ -6,6 +6,7 @@
 
 #include "agent/effects/results.h"
 #include "agent/site/following.h"
+#include "common/sql.h"
 #include "common/strings.h"
 
 namespace skep::agent::site {
@@ -152,6 +153,14 @@ TEST_F(KeeperTest, APrimaryStaysClosedAfterAnOutageUntilItsPartnerAnswers) {
   EXPECT_THAT(run(5s), HasSubstr(kOpens));
 }
 
+TEST_F(KeeperTest, ItAlsoStaysClosedWhileItsPartnerIsPromotedByForce) {
+  become_site(0);
+  other.mark.closed_for = 1;
+  EXPECT_THAT(run(1min), Not(HasSubstr(kOpens)));
+  other.mark.closed_for = 0;  // The operator has aborted it.
+  EXPECT_THAT(run(5s), HasSubstr(kOpens));
+}
+
 TEST_F(KeeperTest, WithoutAPartnerItOpensAtOnce) {
   become_site(0);
   spec.site->paired[0].promotable = false;
@@ -282,7 +291,10 @@ TEST_F(KeeperTest, AForcedPromotionFirstAppliesAllThatWasReceived) {
   is_linked = false;
   spec.site->request = {1, protocol::SiteAction::Promote, 1};
   set_replica("Connecting", "2003");
-  EXPECT_THAT(run(1s), HasSubstr("IO_THREAD"));
+  const SiteMark promoting{.closed_for = 1};
+  EXPECT_THAT(run(1s),
+              AllOf(HasSubstr("IO_THREAD"), HasSubstr(quote_string(to_init_slave(promoting)))));
+  own.mark = promoting;
   set_replica("No", "2003", "Updating");
   run(200ms);
   EXPECT_EQ(run(5s), "");
