@@ -174,9 +174,13 @@ protocol::ReplicaProgress Keeper::progress(Tick now) const {
   const MemberSample& own = seen_->member;
   if (!own.record) return progress;
   const auto& answer = link_.last_answer();
-  const Utc source_time = answer && answer->sample.record
-                              ? answer->sample.record->heartbeat + (seen_at_ - answer->at)
-                              : own.time;
+  Utc source_time = own.time;
+  if (answer && answer->sample.record) {
+    const MemberSample& source = answer->sample;
+    // The heartbeat of a source that has lost the primary's role lags itself, or stands still.
+    const bool is_primary = source.record->leadership.primary == site().source()->number;
+    source_time = (is_primary ? source.record->heartbeat : source.time) + (seen_at_ - answer->at);
+  }
   progress.lag =
       std::clamp(source_time - own.record->heartbeat, Duration{0}, protocol::kMaxDuration);
   return progress;

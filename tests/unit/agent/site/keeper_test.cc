@@ -276,6 +276,19 @@ TEST_F(KeeperTest, TheRelayLogIsKeptWhileTheSourceIsAwayAndTheLagGrows) {
   EXPECT_GT(status().progress->lag, 1min);
 }
 
+TEST_F(KeeperTest, TheLagGrowsBehindASourceThatWasSuperseded) {
+  become_site(1);
+  spec.site->paired[0].promotable = false;
+  hold_follower_row();
+  set_replica("Yes", "0");
+  run(5s);
+  EXPECT_LT(status().progress->lag, 5s);
+  other.record.leadership = own.record.leadership = {2, 2};
+  other.record.phase = own.record.phase = Phase::Superseded;
+  run(5s);
+  EXPECT_GT(status().progress->lag, 1min);
+}
+
 TEST_F(KeeperTest, AReplicaTellsItsSourceThatItDiffers) {
   become_site(1);
   hold_follower_row();
