@@ -282,8 +282,10 @@ void Keeper::plan_writer_change(const Knowledge& known, Tick now) {
 std::optional<protocol::SiteStatus> Keeper::status(Tick now) const {
   if (!spec_ || !is_current(now)) return std::nullopt;
   const Record record = seen_->member.record.value_or(Record{});
+  // Until read_only is set, a session can undo tx_read_only.
+  const Gate& gate = seen_->member.gate;
   protocol::SiteStatus status{.role = role_,
-                              .writable = seen_->member.gate.is_open(),
+                              .writable = gate.is_open() || !gate.read_only,
                               .leadership = record.leadership,
                               .highest_number = record.highest_number,
                               .last_request = record.request,

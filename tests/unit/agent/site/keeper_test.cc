@@ -195,6 +195,16 @@ TEST_F(KeeperTest, ARunningPrimaryNeedsNoReplicaButClosesAtFirstContactWithASucc
   EXPECT_EQ(status().inherited, "");
 }
 
+TEST_F(KeeperTest, AMemberThatCannotBeMadeReadOnlyIsReportedAsWritable) {
+  become_site(1);
+  own.mark = {GateState::Closing};
+  run(1s);
+  EXPECT_TRUE(status().writable);
+  own.mark = {GateState::Closed};
+  run(2s);
+  EXPECT_FALSE(status().writable);
+}
+
 TEST_F(KeeperTest, ASwitchThatCannotFinishIsGivenUp) {
   become_site(0);
   own.record.phase = Phase::Closed;
