@@ -22,6 +22,7 @@ constexpr Duration kHurriedInterval{100};
 constexpr Duration kMaxHurry = kSwitchTimeout;
 constexpr Duration kSiteHeartbeatInterval{900};
 constexpr Duration kPairingCheckInterval{10'000};
+constexpr Duration kDisconnectInterval{3'000};
 /// For how long a confirmation or another member's mark counts, before it is in the own mark.
 constexpr Duration kMaxEvidenceAge{5'000};
 constexpr Duration kMaxSiteStatusAge{15'000};
@@ -40,6 +41,7 @@ void Keeper::set_spec(const protocol::NodeSpec& spec) {
   if (!spec_ || spec_->site != spec.site) {
     planned_.reset();
     check_due_ = Tick{};
+    disconnect_due_ = spec.site->unpaired.empty() ? std::nullopt : std::optional(Tick{});
     is_finished_ = false;
     hurry_until_ = seen_at_ + kMaxHurry;
     probe_now();
@@ -170,9 +172,13 @@ void Keeper::on_own_results(std::span<const EffectResult> results, Tick now) {
   if (step == Step::Observe) return on_observation(results, now);
 
   const EffectResult& result = results.front();
+  if (step == Step::Disconnect) {
+    if (result) disconnect_due_.reset();
+    return;
+  }
   if (step == Step::Check) {
     needs_repair_ = !result && result.error().reason == Reason::SqlTableMissing;
-    is_finished_ = result && !spec_->is_paired();
+    is_finished_ = result && !spec_->is_paired() && !disconnect_due_;
     if (needs_repair_) probe_now();
     return;
   }
@@ -236,6 +242,10 @@ void Keeper::plan_change(Tick now) {
   const std::optional<SiteMark> wanted =
       spec_->is_paired() ? wanted_mark(site(), known) : SiteMark{GateState::Unmarked};
   auto move = wanted ? move_gate(seen_->member.gate, *wanted) : std::nullopt;
+  if (!move && disconnect_due_ && *disconnect_due_ <= now) {
+    disconnect_due_ = now + kDisconnectInterval;
+    return plan(Step::Disconnect, disconnect_sites(site().unpaired));
+  }
   // The gate comes first. But if it is stuck, the other members still need the writer's record.
   const bool was_stuck = std::exchange(has_tried_gate_, move.has_value());
   if (local_.is_writer && (!move || was_stuck)) plan_writer_change(known, now);
@@ -246,7 +256,7 @@ void Keeper::plan_change(Tick now) {
     plan(Step::Change, *std::move(move));
   } else {
     error_.clear();
-    is_finished_ = !spec_->is_paired() && !local_.is_writer;
+    is_finished_ = !spec_->is_paired() && !local_.is_writer && !disconnect_due_;
   }
 }
 

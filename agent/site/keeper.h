@@ -56,7 +56,7 @@ class Keeper {
   std::optional<protocol::SiteStatus> status(Tick now) const;
 
  private:
-  enum class Step : std::uint8_t { None, Observe, Change, Confirm, Heartbeat, Check };
+  enum class Step : std::uint8_t { None, Observe, Change, Confirm, Heartbeat, Check, Disconnect };
 
   const protocol::SiteSpec& site() const { return *spec_->site; }
   void forget_member();
@@ -108,7 +108,8 @@ class Keeper {
   Tick heartbeat_due_{};
   Tick check_due_{};
   bool needs_repair_ = false;
-  bool is_finished_ = false;  // The last pairing has ended, and nothing is left to undo.
+  std::optional<Tick> disconnect_due_;  // Set while former sites may have sessions here.
+  bool is_finished_ = false;            // The last pairing has ended, and nothing is left to undo.
   std::uint64_t confirmed_epoch_ = 0;
   std::optional<Tick> confirmed_at_;
 

@@ -235,7 +235,7 @@ std::string has_any_account(SiteNumber site) {
 std::string drop_accounts(SiteNumber site) {
   std::vector<std::string> statements;
   for (const SiteAccount& account : accounts_of(site))
-    statements.push_back(fmt::format("DROP USER IF EXISTS {0}; KILL USER {0}", account.user));
+    statements.push_back("DROP USER IF EXISTS " + account.user);
   return join(statements, "; ");
 }
 
@@ -407,6 +407,16 @@ RunSql repair_pairings(const protocol::SiteSpec& spec) {
     sql.statements.push_back(fmt::format("IF {} THEN {}; DROP TABLE IF EXISTS skep.{}; END IF",
                                          has_any_account(site), drop_accounts(site),
                                          protocol::site_report_table(site)));
+  }
+  return sql;
+}
+
+RunSql disconnect_sites(const std::vector<SiteNumber>& sites) {
+  RunSql sql = site_session({});
+  for (const SiteNumber site : sites) {
+    sql.statements.push_back(demand_repair_if(has_any_account(site)));
+    for (const SiteAccount& account : accounts_of(site))
+      sql.statements.push_back("KILL USER " + account.user);
   }
   return sql;
 }

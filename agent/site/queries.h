@@ -74,6 +74,9 @@ RunSql store_addresses(SiteNumber site, const std::vector<std::string>& addresse
 /// Reason::SqlTableMissing if they need repair_pairings().
 RunSql check_pairings(const protocol::SiteSpec& spec);
 RunSql repair_pairings(const protocol::SiteSpec& spec);
+/// Closes the sessions that former sites have on this member, which outlive their accounts. Fails
+/// while the accounts exist.
+RunSql disconnect_sites(const std::vector<SiteNumber>& sites);
 
 /// Returns patterns for the tables that describe one cluster's members, and that replicas ignore.
 std::vector<std::string> unreplicated_tables();

@@ -120,7 +120,7 @@ class KeeperTest : public testing::Test {
     follower.set_member(true);
     keeper.set_spec(spec);
     for (const Tick end = now + time; now < end; now += 50ms) {
-      for (const Batch& batch : keeper.advance({true, true, is_connected}, now))
+      for (const Batch& batch : keeper.advance({true, is_writer, is_connected}, now))
         keeper.on_results(batch.activity, answer_all(batch.effects), now);
       if (const auto due = follower.due(); due && *due <= now)
         follower.on_results(answer_all(follower.next(now)), true, now);
@@ -138,6 +138,7 @@ class KeeperTest : public testing::Test {
   Member other{"uuid-b 62", "700-7000-42,702-7001-9"};
   Rows replicas;
   Rows follower_row;
+  bool is_writer = true;
   bool is_linked = true;
   bool is_connected = true;
   std::string sent;
@@ -403,6 +404,17 @@ TEST_F(KeeperTest, ADelayedReplicaRunsWithoutItsDelayUpToAStop) {
   hold_follower_row();
   EXPECT_THAT(run(3s), AllOf(HasSubstr("MASTER_DELAY = 0"),
                              HasSubstr("UNTIL master_gtid_pos = '700-7000-44'")));
+}
+
+TEST_F(KeeperTest, EveryMemberDisconnectsASiteThatWasRemoved) {
+  become_site(0);
+  is_writer = false;
+  own.mark = {GateState::Unmarked};
+  spec.site->paired.clear();
+  spec.site->unpaired = {1};
+  EXPECT_THAT(run(5s), AllOf(HasSubstr("KILL USER skep_site_1;"),
+                             HasSubstr("KILL USER skep_site_1_reader;")));
+  EXPECT_EQ(keeper.due(), std::nullopt);
 }
 
 TEST_F(KeeperTest, TheLastUnpairingOpensTheMemberAndRemovesItsMark) {
