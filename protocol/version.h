@@ -16,9 +16,10 @@ constexpr std::uint32_t make_version(std::uint32_t major, std::uint32_t minor) {
 
 constexpr std::uint32_t kVersion = make_version(kVersionMajor, kVersionMinor);
 
-/// Returns true if the major versions are equal and the minor versions differ by at most one.
-constexpr bool are_compatible(std::uint64_t a, std::uint64_t b) {
-  return a / 256 == b / 256 && (a > b ? a - b : b - a) <= 1;
+/// Returns whether a message can be read: it has our major version, and is not from beyond the next
+/// minor one.
+constexpr bool is_readable(std::uint64_t version) {
+  return version / 256 == kVersionMajor && version <= kVersion + 1;
 }
 
 /// The format version of the state and spec files on a node. Skep 0.1 counts as format 1.

@@ -230,7 +230,12 @@ void EventLoop::open_relay(const Machine& machine) {
 
 void EventLoop::send(const NodeId& node, const protocol::Message& message) {
   if (!router_) return;
-  const auto sent = router_->send(node, protocol::encode(++sequence_, message));
+  // An agent reads nothing from beyond the next minor version, but ignores unknown fields.
+  const auto known = agent_protocols_.find(node);
+  const std::uint32_t version = known == agent_protocols_.end()
+                                    ? protocol::kVersion
+                                    : std::min(protocol::kVersion, known->second + 1);
+  const auto sent = router_->send(node, protocol::encode(++sequence_, message, version));
   // The agent is disconnected. The core resends a spec until it is acknowledged.
   if (!sent) log::info("message_not_sent", {{"node", node.value}, {"error", sent.error().message}});
 }
@@ -252,6 +257,7 @@ Result<void> EventLoop::receive_messages() {
       }
       continue;
     }
+    agent_protocols_[received->from] = envelope->version;
     events.emplace_back(MessageReceived{received->from, std::move(envelope->message)});
   }
   return events.empty() ? Result<void>{} : dispatch(events);

@@ -61,6 +61,7 @@ class EventLoop {
   std::map<NodeId, std::string> agent_keys_;
   std::unique_ptr<protocol::Router> router_;
   std::map<NodeId, Relay> relays_;
+  std::map<NodeId, std::uint32_t> agent_protocols_;  // The version of each one's last message.
   std::optional<Listen> pending_listen_;  // A request to bind the socket that is not done yet.
   Tick listen_requested_at_;
   std::uint64_t sequence_ = 0;  // Numbers the messages that are sent to agents.

@@ -257,7 +257,8 @@ Result<void> read_envelope(const Value& from, Envelope& to) {
       !read_value(in, parts[2], to.sequence)) {
     return Error{Code::Invalid, "expected [version, kind, sequence, body]"};
   }
-  if (!are_compatible(version, kVersion)) return unsupported_version(version);
+  if (!is_readable(version)) return unsupported_version(version);
+  to.version = static_cast<std::uint32_t>(version);
   if (kind == 0 || kind > kKindNames.size()) {
     return Error{Code::NotFound, "unknown kind " + std::to_string(kind)};
   }
@@ -269,13 +270,13 @@ Result<void> read_envelope(const Value& from, Envelope& to) {
 }  // namespace
 
 std::string encode(const Envelope& envelope) {
-  return encode(envelope.sequence, envelope.message);
+  return encode(envelope.sequence, envelope.message, envelope.version);
 }
 
-std::string encode(std::uint64_t sequence, const Message& message) {
+std::string encode(std::uint64_t sequence, const Message& message, std::uint32_t version) {
   Writer out;
   out.array(kEnvelopeSize);
-  out.unsigned_integer(kVersion);
+  out.unsigned_integer(version);
   out.unsigned_integer(message.index() + 1);
   out.unsigned_integer(sequence);
   std::visit([&](const auto& body) { write_struct(out, body); }, message);

@@ -8,17 +8,20 @@
 
 #include "common/result.h"
 #include "protocol/messages.h"
+#include "protocol/version.h"
 
 namespace skep::protocol {
 
 struct Envelope {
   std::uint64_t sequence = 0;  // Increases by one with each message on a connection.
   Message message;
+  std::uint32_t version = kVersion;
   bool operator==(const Envelope&) const = default;
 };
 
 std::string encode(const Envelope& envelope);
-std::string encode(std::uint64_t sequence, const Message& message);
+std::string encode(std::uint64_t sequence, const Message& message,
+                   std::uint32_t version = kVersion);
 
 /// Decodes untrusted input within the limits of limits.h. Never throws. Fails with Code::Invalid
 /// for malformed input, and with Code::NotFound for an unknown kind or incompatible version, which

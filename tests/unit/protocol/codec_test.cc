@@ -97,11 +97,11 @@ TEST(Codec, LeavesAMissingFieldAtItsDefault) {
   EXPECT_EQ(std::get<Health>(decoded->message), Health{});
 }
 
-TEST(Codec, AcceptsAdjacentMinorVersions) {
-  EXPECT_TRUE(are_compatible(make_version(2, 3), make_version(2, 4)));
-  EXPECT_FALSE(are_compatible(make_version(2, 2), make_version(2, 4)));
-  EXPECT_FALSE(are_compatible(make_version(1, 255), make_version(2, 0)));
-  EXPECT_TRUE(decode(envelope(kVersion + 1, 7, kEmptyMap)));
+TEST(Codec, AcceptsEveryEarlierMinorVersionAndTheNext) {
+  for (std::uint32_t version = make_version(2, 0); version <= kVersion + 1; ++version) {
+    EXPECT_EQ(decode(envelope(version, 7, kEmptyMap)).value().version, version);
+    EXPECT_EQ(decode(encode(1, Health{}, version)).value().version, version);
+  }
 }
 
 TEST(Codec, RejectsIncompatibleVersions) {
