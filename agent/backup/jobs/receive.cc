@@ -50,7 +50,8 @@ find . -type f \( -name '*.TRG' -o -name '*.TRN' \) -delete
 find . -type f -name '*.frm' -exec bash -ec \
   'for file; do read -rn 5 kind < "$file" || true; [ "$kind" != TYPE= ] || rm "$file"; done' - {} +
 printf 'DROP DATABASE IF EXISTS %s;\n' sys mysql | mariadbd --bootstrap
-rm -rf mysql sys performance_schema aria_log* *backup_* backup-my.cnf
+rm -rf mysql sys performance_schema
+find . -maxdepth 1 -type f \( -name 'aria_log*' -o -name '*backup_*' -o -name backup-my.cnf \) -delete
 find . -mindepth 2 ! -name '*.frm' ! -name '*.ibd' ! -name '*.par' ! -name db.opt -delete
 mariadb-install-db --datadir=/var/lib/mysql --skip-test-db --skip-name-resolve --force \
   --auth-root-authentication-method=socket --auth-root-socket-user=mysql >&2
