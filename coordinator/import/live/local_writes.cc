@@ -10,22 +10,26 @@
 namespace skep::coordinator::live_import {
 namespace {
 
-// The source's rows keep its server ID, so the tool skips them without decoding them. The tool's
-// own statements end with its delimiter on the same line.
+// Lists the tables whose rows have the cluster's server ID, and all statements: the source's DDL
+// can give other rows here, as with DEFAULT UUID(). A client can choose GTIDs, so only their order
+// in the log counts. The tool's own statements end with its delimiter on the same line.
 constexpr const char* kListLocalWrites = R"sh(
 set -eo pipefail
 cd "$1"
-mariadb-binlog --no-defaults --server-id="$3" --base64-output=decode-rows \
-  --skip-annotate-row-events --skip-gtid-strict-mode -- "${@:5}" |
-  awk -v domain="$2" -v last="$4" '
-    /^#[0-9].*\tGTID / { sub(/.*\tGTID /, ""); split($1, gtid, "-")
-                         is_later = gtid[1] == domain && gtid[3] + 0 > last + 0 }
-    !is_later { next }
-    /^#[0-9].*\tTable_map: / { sub(/^[^\t]*\tTable_map: /, ""); sub(/ mapped to number [0-9].*/, "")
-                               if (!seen[$0]++) print }
+mariadb-binlog --no-defaults --base64-output=decode-rows --skip-annotate-row-events \
+  --skip-gtid-strict-mode -- "${@:4}" |
+  awk -v server="$2" -v last="$3" '
+    /^#[0-9].*\tGTID / { sub(/.*\tGTID /, ""); is_wanted = 1
+                         if ($1 == last && !has_passed++) { split("", seen); is_wanted = 0 }
+                         next }
+    !is_wanted { next }
+    /^#[0-9].*\tTable_map: / { if (index($0, " server id " server " ") == 0) next
+                               sub(/^[^\t]*\tTable_map: /, ""); sub(/ mapped to number [0-9].*/, "")
+                               seen[$0]; next }
     /^#|\/\*!\*\/;$|^\/\*!\\C |^(BEGIN|START TRANSACTION|COMMIT)$/ { next }
-    /^DELIMITER ;$/ { is_later = 0; next }
-    !seen[$0]++ { print "!" $0 }'
+    /^DELIMITER ;$/ { is_wanted = 0; next }
+    { seen["!" $0] }
+    END { for (line in seen) print line }'
 )sh";
 
 Result<LocalWrites> scan_binlogs(const Member& member, const std::string& directory,
@@ -35,9 +39,8 @@ Result<LocalWrites> scan_binlogs(const Member& member, const std::string& direct
               kListLocalWrites,
               "skep",
               directory,
-              std::to_string(own.domain),
               std::to_string(own.server_id),
-              std::to_string(own.sequence)};
+              protocol::to_string(own)};
   script.insert(script.end(), files.begin(), files.end());
   ASSIGN_OR_RETURN(auto argv, member.in_container(script));
   ASSIGN_OR_RETURN(const auto result, run({.argv = std::move(argv),
@@ -50,7 +53,7 @@ Result<LocalWrites> scan_binlogs(const Member& member, const std::string& direct
   }
   LocalWrites writes;
   for (const std::string& line : split_lines(result.out)) {
-    const bool is_of_skep = line.starts_with("`skep`.") || contains(line, "skep_verify") ||
+    const bool is_of_skep = line.starts_with("`skep`.") || line.starts_with("`skep_verify`.") ||
                             line.starts_with("!CREATE TABLE IF NOT EXISTS skep.");
     if (is_of_skep) continue;
     (line.starts_with('!') ? writes.statements : writes.tables).insert(line);

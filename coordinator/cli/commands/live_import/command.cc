@@ -199,9 +199,11 @@ struct LiveImport {
 
   Result<Report> cutover() {
     record->source = source;
-    if (options.compare_all) record->comparison.reset();
     FinalState state;
     const auto work = [&](const OnProgress& report) -> Result<void> {
+      // If this finds a difference, the next cutover must not rely on the earlier comparison.
+      if (options.compare_all && std::exchange(record->comparison, std::nullopt))
+        RETURN_IF_ERROR(write_record(destination.members.front(), *record));
       ASSIGN_OR_RETURN(state, verify_final_state(destination.members, *record, agents, report));
       RETURN_IF_ERROR(report("Detaching"));
       return detach_source(destination.members, agents);
