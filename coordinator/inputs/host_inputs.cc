@@ -37,10 +37,12 @@ Result<void> check_source_is_trusted(const HostsFrom& source, const fs::path& di
   const auto service = find_service_account();
   if (!service || ::geteuid() != 0) return {};
   std::vector<fs::path> paths{directory};
-  const std::string& named = source.command.empty() ? source.file : source.command.front();
-  if (source.command.empty() || contains(named, "/")) {
-    const fs::path file = resolve_path(named, directory);
-    paths.insert(paths.end(), {file, file.parent_path()});
+  // Any argument may be a script, as in [python3, inventory.py].
+  for (const std::string& name :
+       source.command.empty() ? std::vector{source.file} : source.command) {
+    const fs::path file = resolve_path(name, directory);
+    std::error_code ignored;
+    if (fs::is_regular_file(file, ignored)) paths.insert(paths.end(), {file, file.parent_path()});
   }
   for (const fs::path& path : paths) {
     struct stat info {};

@@ -40,7 +40,7 @@ std::string expand_template(std::string_view text, const ServiceLayout& layout) 
 }  // namespace
 
 bool ServiceAccount::can_edit(uid_t file_user, gid_t file_group, mode_t mode) const {
-  return file_user == user || (file_group == group && (mode & (S_IWGRP | S_IWOTH)) != 0);
+  return file_user == user || members_can_edit(file_group, mode);
 }
 
 bool ServiceAccount::members_can_edit(gid_t file_group, mode_t mode) const {

@@ -65,6 +65,7 @@ TEST(InstallationTest, KnowsWhichFilesTheServiceOrItsGroupCanEdit) {
   EXPECT_TRUE(service.can_edit(990, 980, 0660)) << "as Skep 1.0 installed skep.yaml";
   EXPECT_TRUE(service.can_edit(990, 0, 0400)) << "the owner can change the mode";
   EXPECT_TRUE(service.can_edit(0, 980, 0660));
+  EXPECT_TRUE(service.can_edit(0, 0, 0777));
   EXPECT_FALSE(service.can_edit(0, 980, 0640));
   EXPECT_FALSE(service.can_edit(1000, 1000, 0664)) << "the operator's own file";
 }
