@@ -84,6 +84,7 @@ class Repair {
     const auto own =
         std::ranges::find_if(*keys, [&](const RawFile& key) { return is_own_key(key.name); });
     if (own == keys->end()) return opened.error();
+    if (run_restic(setup_, {"cat", "config", "--no-lock"})) return {};  // The server had failed.
     for (const RawFile& key : *keys) {
       if (key.name != own->name) RETURN_IF_ERROR(files_.remove("keys", key.name));
     }
@@ -91,10 +92,11 @@ class Repair {
     return {};
   }
 
-  /// restic tries the hinted key first. The others still block it, so it fails unless that one
-  /// fits.
+  /// restic tries the hinted key first, and then the others, so it must say which one has fit.
   bool is_own_key(const std::string& key) const {
-    return run_restic(setup_, {"cat", "config", "--no-lock", "--key-hint=" + key}).has_value();
+    const auto keys = run_restic(setup_, {"key", "list", "--no-lock", "--key-hint=" + key});
+    const std::string id = keys ? text_between(*keys, R"("current":true,"id":")", "\"") : "";
+    return !id.empty() && key.starts_with(id);
   }
 
   Result<std::vector<std::string>> list_locks() const {
