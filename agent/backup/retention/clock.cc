@@ -1,6 +1,10 @@
 #include "agent/backup/retention/clock.h"
 
 #include <algorithm>
+#include <iterator>
+#include <map>
+#include <string>
+#include <utility>
 #include <vector>
 
 namespace skep::backup {
@@ -31,22 +35,35 @@ Duration idle_time(std::vector<ActivePeriod> periods, Utc clock, Duration wanted
   return idle;
 }
 
+/// Events have the time of the member that wrote them, which is usually another clock. A client can
+/// date one back with SET TIMESTAMP, but no segment has begun before the previous one ended.
+std::vector<ActivePeriod> archived_periods(const std::vector<SegmentRecord>& segments) {
+  std::map<std::pair<std::string, std::uint64_t>, Utc> ends;  // By timeline and last number.
+  for (const SegmentRecord& segment : segments)
+    ends[{segment.timeline, segment.last}] = segment.end_time();
+  std::vector<ActivePeriod> periods;
+  for (const SegmentRecord& segment : segments) {
+    Utc from = segment.first_time;
+    const auto next = ends.lower_bound({segment.timeline, segment.first});
+    if (next != ends.begin() && std::prev(next)->first.first == segment.timeline)
+      from = std::max(from, std::min(std::prev(next)->second, segment.end_time()));
+    const Utc to = std::max(from, segment.end_time());
+    const bool is_continuous = to - from <= kMaxSegmentSpan;
+    periods.push_back({from, is_continuous ? to : from});
+  }
+  return periods;
+}
+
 }  // namespace
 
 Utc confirmed_time(const Catalog& catalog, const protocol::BackupSpec& spec, Utc clock) {
-  std::vector<ActivePeriod> periods;
   if (spec.archive_binlogs && !catalog.segments.empty()) {
-    for (const SegmentRecord& segment : catalog.segments) {
-      // Events have the time of the member that wrote them, which is usually another clock.
-      const Utc to = std::max(segment.first_time, segment.end_time());
-      const bool is_continuous = to - segment.first_time <= kMaxSegmentSpan;
-      periods.push_back({segment.first_time, is_continuous ? to : segment.first_time});
-    }
     const Duration wanted = std::max(spec.keep.binlogs, kMaxArchivePause);
-    return clock - idle_time(std::move(periods), clock, wanted, kMaxArchivePause);
+    return clock - idle_time(archived_periods(catalog.segments), clock, wanted, kMaxArchivePause);
   }
   const Duration interval = spec.schedule.interval;
   if (interval <= Duration{0}) return clock;
+  std::vector<ActivePeriod> periods;
   for (const BackupRecord& backup : catalog.backups) periods.push_back({backup.time, backup.time});
   return clock - idle_time(std::move(periods), clock, interval, 2 * interval + kMaxArchivePause);
 }

@@ -4,6 +4,7 @@
 
 #include "agent/backup/catalog/listing.h"
 #include "agent/backup/jobs/prune.h"
+#include "agent/backup/retention/clock.h"
 #include "tests/fakes/fake_repository.h"
 #include "tests/support/temp_directory.h"
 
@@ -151,6 +152,13 @@ TEST_F(RetentionTest, NorDoesItWithoutBinlogs) {
   EXPECT_THAT(prune_on(12), ElementsAre(1, 2, 3, 12));
   back_up(13);
   EXPECT_THAT(prune_on(13), ElementsAre(3, 12, 13));
+}
+
+TEST_F(RetentionTest, EventsThatAClientHasDatedBackDoNotStopTheClock) {
+  back_up_and_archive(1, 20);
+  Catalog catalog = *repository.catalog();
+  for (SegmentRecord& segment : catalog.segments) segment.first_time = Utc(seconds(1));
+  EXPECT_EQ(confirmed_time(catalog, settings.backup, on_day(20)), on_day(20));
 }
 
 TEST_F(RetentionTest, BinlogsExpireAgainAfterAnOutage) {
