@@ -27,6 +27,21 @@ std::optional<int> free_slot(const Header& header) {
   return std::nullopt;
 }
 
+Change erase_slot(const Facts& facts, int slot) {
+  const std::string number = std::to_string(slot);
+  return {"erase key slot " + number,
+          luks::cryptsetup({"luksKillSlot", "--batch-mode", facts.device, number})};
+}
+
+/// Each key that was added but could not be recorded has used up a slot.
+std::optional<Change> reclaim_slot(const Facts& facts) {
+  if (facts.claim->keys.empty()) return std::nullopt;
+  for (int slot = kSlotCount - 1; slot >= kFirstSlot; --slot) {
+    if (!is_recorded(facts, slot)) return erase_slot(facts, slot);
+  }
+  return std::nullopt;
+}
+
 /// Returns a key that the disk has. If the claim has lost track of them, as after a restore of the
 /// system disk, the coordinator's passphrase is the best guess.
 std::optional<Secret> existing_key(const Facts& facts, const protocol::EncryptionSpec& spec) {
@@ -77,8 +92,9 @@ std::optional<Change> forget_lost_keys(const Facts& facts) {
 std::optional<Change> add_missing_key(const Facts& facts, const protocol::EncryptionSpec& spec) {
   const auto existing = existing_key(facts, spec);
   const auto slot = free_slot(*facts.header);
-  if (!existing || !slot) return std::nullopt;
+  if (!existing) return std::nullopt;
   for (DiskKey key : missing_keys(*facts.claim, spec)) {
+    if (!slot) return reclaim_slot(facts);
     key.slot = *slot;
     auto change = enroll(facts, spec, key, *existing);
     if (!change) continue;
@@ -95,10 +111,7 @@ std::optional<Change> remove_old_key(const Facts& facts, const protocol::Encrypt
   if (auto keys = keys_to_keep(*facts.claim, spec); keys != facts.claim->keys)
     return Change{"retire the old keys", record_keys(*facts.claim, std::move(keys))};
   for (const int slot : facts.header->slots) {
-    if (slot < kFirstSlot || is_recorded(facts, slot)) continue;
-    const std::string number = std::to_string(slot);
-    return Change{"erase key slot " + number,
-                  luks::cryptsetup({"luksKillSlot", "--batch-mode", facts.device, number})};
+    if (slot >= kFirstSlot && !is_recorded(facts, slot)) return erase_slot(facts, slot);
   }
   for (const int token : facts.header->orphaned_tokens) {
     return Change{"remove an old binding", luks::cryptsetup({"token", "remove", "--token-id",

@@ -189,6 +189,14 @@ TEST_F(EncryptionTest, LeavesTheOperatorsOwnKeyAlone) {
   EXPECT_TRUE(host->disks.luks->accepts("theirs"));
 }
 
+TEST_F(EncryptionTest, ReclaimsTheSlotsOfKeysThatWereNeverRecorded) {
+  host = host_with_data(storage());
+  for (int slot = 8; slot < 32; ++slot) host->disks.luks->slots.try_emplace(slot, "leaked");
+  spec().recovery_keys = {version(2)};
+  EXPECT_EQ(converge(), "");
+  EXPECT_FALSE(host->disks.luks->accepts("leaked"));
+}
+
 TEST_F(EncryptionTest, ThePassphraseReplacesKeysThatAreLostForGood) {
   host = host_with_data(storage());
   host->disks.tang_servers.clear();
