@@ -131,7 +131,7 @@ void SpecPublisher::record_decisions() {
   }
 }
 
-const protocol::NodeSpec& SpecPublisher::common_spec() {
+const CommonSpec& SpecPublisher::common_spec() {
   if (common_built_at_ != run_.change_count()) {
     common_ = build_common_spec(run_.policy_input(),
                                 {.provider = run_.environment(), .keyring = run_.keyring()});

@@ -25,13 +25,13 @@ class SpecPublisher {
   bool may_publish() const;
   void take_over();
   void record_decisions();
-  const protocol::NodeSpec& common_spec();
+  const CommonSpec& common_spec();
   void send_specs();
   void send_spec(NodeState& node, protocol::NodeSpec spec);
 
   RunState& run_;
   /// A cache of the part of the spec that is the same for all nodes.
-  protocol::NodeSpec common_;
+  CommonSpec common_;
   /// The RunState::change_count() from which `common_` was built.
   std::optional<std::uint64_t> common_built_at_;
   /// When the stored high-water mark (the highest Galera seqno seen) was last checked for updates.

@@ -38,7 +38,7 @@ bool is_new_host(const ClusterState& state, const NodeConfig& node) {
 std::vector<CheckTarget> make_targets(const PolicyInput& input,
                                       const ProviderEnvironment& environment,
                                       const std::vector<Machine>& machines) {
-  protocol::NodeSpec common = build_common_spec(input, {.provider = environment});
+  protocol::NodeSpec common = build_common_spec(input, {.provider = environment}).spec;
   const protocol::ServerSettings server = desired_settings(input);
   std::ranges::replace(common.engine.images, common.galera.image, server.image);
   protocol::set_server_settings(common.galera, server);

@@ -183,19 +183,21 @@ std::uint32_t galera_segment(const Config& config, const std::string& own_zone) 
   return segment;
 }
 
-/// Returns the cluster's secrets, oldest first. add_node_settings() derives each node's keys.
-std::vector<protocol::RecoveryKey> disk_secrets(const Facts& facts, const Keyring& keyring) {
+/// Returns the versions of the cluster's secret that are in use, oldest first.
+std::vector<Secret> disk_secrets(const Facts& facts, const Keyring& keyring) {
   const CredentialState state = credential_state(facts, Credential::DiskKeys);
-  std::vector<protocol::RecoveryKey> secrets;
+  std::vector<Secret> secrets;
   const std::uint64_t first = state.also_accepted() ? state.oldest() : state.version;
   for (std::uint64_t version = first; version <= state.version; ++version) {
     const Secret& secret = keyring.get({Credential::DiskKeys, version}).secret;
-    if (!secret.empty()) secrets.push_back({.passphrase = secret});
+    if (!secret.empty()) secrets.push_back(secret);
   }
   return secrets;
 }
 
-void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec& spec) {
+NodeSpec with_node_settings(const PolicyInput& input, const CommonSpec& common,
+                            const NodeState& node) {
+  NodeSpec spec = common.spec;
   const auto& nodes = input.config.nodes;
   const auto own = std::find_if(nodes.begin(), nodes.end(),
                                 [&](const NodeConfig& entry) { return entry.name == node.name; });
@@ -203,8 +205,8 @@ void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec
   if (own != nodes.end()) spec.galera.segment = galera_segment(input.config, own->zone);
   spec.disk.approved_disk = granted_disk(input.state, node.name);
   spec.node = node.name;
-  for (protocol::RecoveryKey& key : spec.disk.encryption.recovery_keys)
-    key = protocol::recovery_key(key.passphrase, node.name);
+  for (const Secret& secret : common.disk_secrets)
+    spec.disk.encryption.recovery_keys.push_back(protocol::recovery_key(secret, node.name));
   if (node.arbitrator) spec.backup = {};
   if (!node.arbitrator) spec.live_import = build_import_spec(input);
   spec.restore = restore_spec(input.state, node.name);
@@ -223,6 +225,7 @@ void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec
   }
   spec.image_sources = image_sources(input, spec.engine.images);
   swarm_policy(input).add_node_spec(input, node, spec);
+  return spec;
 }
 
 /// The operator may have removed a kept machine behind Skep's back, and a peer got its address.
@@ -327,7 +330,7 @@ void add_maintenance(const ClusterState& state, NodeSpec& spec) {
 
 }  // namespace
 
-NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& environment) {
+CommonSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& environment) {
   const Config& config = input.config;
   NodeSpec spec{.cluster = input.state.get(fact::kClusterId),
                 .cluster_name = config.cluster,
@@ -345,7 +348,6 @@ NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& envi
                 .galera = config.galera,
                 .report_drift = config.report_drift};
   spec.motd = config.motd;
-  spec.disk.encryption.recovery_keys = disk_secrets(input.state.facts, environment.keyring);
   spec.backup = build_backup_spec(input, environment.provider);
   spec.packages.default_el_repository = environment.provider.el_repository;
   for (const auto& [system, version] : input.state.facts.all(fact::kEngineVersion))
@@ -370,7 +372,8 @@ NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& envi
                         spec.endpoint.image};
   spec.tls = build_common_tls_spec(input, environment.keyring);
   swarm_policy(input).add_common_spec(input, environment.keyring, spec);
-  return spec;
+  return {.spec = std::move(spec),
+          .disk_secrets = disk_secrets(input.state.facts, environment.keyring)};
 }
 
 namespace {
@@ -402,9 +405,8 @@ Stage target_stage(const PolicyInput& input) {
                                                          : input.request.options<UpRequest>().until;
 }
 
-NodeSpec build_spec(const PolicyInput& input, const NodeSpec& common, const NodeState& node) {
-  NodeSpec spec = common;
-  add_node_settings(input, node, spec);
+NodeSpec build_spec(const PolicyInput& input, const CommonSpec& common, const NodeState& node) {
+  NodeSpec spec = with_node_settings(input, common, node);
   const StageLimit limit = stage_limit(input, node);
   spec.target_stage = limit.until;
   spec.wait_message = limit.gate.message;
@@ -434,10 +436,9 @@ NodeSpec build_spec(const PolicyInput& input, const NodeSpec& common, const Node
   return spec;
 }
 
-NodeSpec build_teardown_spec(const PolicyInput& input, const NodeSpec& common,
+NodeSpec build_teardown_spec(const PolicyInput& input, const CommonSpec& common,
                              const NodeState& node, Tick started) {
-  NodeSpec spec = common;
-  add_node_settings(input, node, spec);
+  NodeSpec spec = with_node_settings(input, common, node);
   const StopOrder order = stop_order(input, started);
   add_galera_spec(input, node, Stage::Serving, spec);
   // A bootstrap that `skep down` has interrupted must not start a member now.

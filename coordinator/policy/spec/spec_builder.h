@@ -5,7 +5,9 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
+#include "common/secret.h"
 #include "coordinator/model/keyring.h"
 #include "coordinator/model/policy_input.h"
 #include "protocol/spec/node_spec.h"
@@ -16,6 +18,14 @@ namespace skep::coordinator {
 struct SpecEnvironment {
   ProviderEnvironment provider;
   Keyring keyring{};
+};
+
+/// What the specs of all nodes are built from.
+struct CommonSpec {
+  protocol::NodeSpec spec;
+  /// Each node's recovery keys are derived from these, oldest first. They open the disks of all
+  /// nodes, so they must never be in a spec.
+  std::vector<Secret> disk_secrets;
 };
 
 /// The highest stage that a node may reach now.
@@ -32,14 +42,14 @@ protocol::Stage target_stage(const PolicyInput& input);
 StageLimit stage_limit(const PolicyInput& input, const NodeState& node);
 
 /// Returns the part of the spec that is the same for all nodes.
-protocol::NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& environment);
+CommonSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& environment);
 
 /// Completes `common`, the result of build_common_spec(), for one node.
-protocol::NodeSpec build_spec(const PolicyInput& input, const protocol::NodeSpec& common,
+protocol::NodeSpec build_spec(const PolicyInput& input, const CommonSpec& common,
                               const NodeState& node);
 
 /// Replaces build_spec() during `skep down`. `started` is when the current operation began.
-protocol::NodeSpec build_teardown_spec(const PolicyInput& input, const protocol::NodeSpec& common,
+protocol::NodeSpec build_teardown_spec(const PolicyInput& input, const CommonSpec& common,
                                        const NodeState& node, Tick started);
 
 /// Returns whether the specs differ only in ways that need no new generation (spec version number),
