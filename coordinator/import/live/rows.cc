@@ -8,10 +8,6 @@
 
 namespace skep::coordinator::live_import {
 
-std::string quote_table(const protocol::TableName& name) {
-  return quote_identifier(name.database) + "." + quote_identifier(name.table);
-}
-
 std::string select_rows_sql(const protocol::TableName& name, const protocol::Table& table) {
   std::vector<std::string> fields;
   for (const auto& column : table.columns) {
@@ -26,7 +22,8 @@ std::string insert_prefix(const protocol::TableName& name, const protocol::Table
   std::vector<std::string> names;
   names.reserve(table.columns.size());
   for (const auto& column : table.columns) names.push_back(quote_identifier(column.name));
-  return fmt::format("INSERT INTO {} ({}) VALUES ", quote_table(name), join(names, ", "));
+  return fmt::format("INSERT INTO {} ({}) VALUES ", protocol::qualified_name(name),
+                     join(names, ", "));
 }
 
 Result<std::string> row_literal(const protocol::Table& table, const SqlRow& row) {

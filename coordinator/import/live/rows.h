@@ -9,8 +9,6 @@
 
 namespace skep::coordinator::live_import {
 
-std::string quote_table(const protocol::TableName& name);
-
 /// Selects two fields for each column: whether it is NULL, and its value. The session must have
 /// character_set_results = binary.
 std::string select_rows_sql(const protocol::TableName& name, const protocol::Table& table);

@@ -8,7 +8,6 @@
 
 #include "common/strings.h"
 #include "coordinator/import/dump/target.h"
-#include "coordinator/import/live/rows.h"
 #include "coordinator/import/sessions.h"
 
 namespace skep::coordinator::live_import {
@@ -39,15 +38,15 @@ Result<void> copy_sequences(SqlSession& source, const Member& member) {
   std::string sql;
   std::set<std::string> databases;
   for (const auto& name : names) {
-    ASSIGN_OR_RETURN(const auto options, source.query_value(kSelectSequenceOptions +
-                                                            quote_table(name) + " USE INDEX ()"));
+    ASSIGN_OR_RETURN(const auto options,
+                     source.query_value(kSelectSequenceOptions + protocol::base_table_sql(name)));
     // An application can replace its sequence with a table that has text in these columns.
     if (!std::ranges::all_of(options, [](char c) { return is_letter_digit_or(" -", c); }))
       return Error{Code::Corrupt, to_string(name) + " is no longer a sequence on the source"};
     databases.insert(name.database);
     sql +=
         fmt::format("CREATE SEQUENCE IF NOT EXISTS {0} NOCACHE; ALTER SEQUENCE {0} {1} NOCACHE;\n",
-                    quote_table(name), options);
+                    protocol::qualified_name(name), options);
   }
   ASSIGN_OR_RETURN(const auto session,
                    member.connect_as(grants_on(databases, "CREATE, ALTER, SELECT, INSERT")));
