@@ -11,13 +11,9 @@ namespace {
 /// A condition that still holds is found within a few samples, unless it has Trait::SlowToFind.
 constexpr Duration kTimeToFindAgain{10'000};
 
-bool has_reported_in_this_run(const NodeState& node) {
-  return node.phase == Phase::Online && node.health && node.history.samples > 0;
-}
-
 bool may_still_report(const NodeState& node) {
   if (node.phase == Phase::Absent || node.phase == Phase::Refused) return false;
-  return !has_reported_in_this_run(node);
+  return !node.has_current_sample();
 }
 
 }  // namespace
@@ -37,7 +33,7 @@ void EarlierAges::update(const Fleet& fleet, Tick now) {
   for (auto& [key, entry] : entries_) {
     // The conditions of a node that has not reported are unknown, rather than ended.
     const NodeState* node = fleet.find(entry.saved.node);
-    const bool is_observed = node != nullptr ? has_reported_in_this_run(*node) : is_settled(now);
+    const bool is_observed = node != nullptr ? node->has_current_sample() : is_settled(now);
     if (is_observed && !has_trait(entry.saved.reason, Trait::SlowToFind))
       entry.expires_at = std::min(entry.expires_at, now + kTimeToFindAgain);
   }

@@ -179,6 +179,14 @@ bool NodeState::has_encrypted_disk() const {
   return partition != nullptr && partition->report.findings.partition.encrypted;
 }
 
+bool NodeState::has_current_sample() const {
+  return phase == Phase::Online && history.samples > 0 && health.has_value();
+}
+
+bool NodeState::has_recent_sample(Tick now) const {
+  return has_current_sample() && last_seen && now - *last_seen <= 2 * kHeartbeatInterval;
+}
+
 bool NodeState::is_ready(std::string_view reconciler_name) const {
   const ReconcilerStatus* status = reconciler(reconciler_name);
   return status != nullptr && is_verified(*this, *status, true);

@@ -253,6 +253,10 @@ struct NodeState {
   const protocol::NetworkFindings& network_findings() const;
   const protocol::GaleraFindings& galera_findings() const;
   bool has_encrypted_disk() const;
+  /// Returns whether the agent is online, and `health` has arrived since it connected.
+  bool has_current_sample() const;
+  /// Like has_current_sample(), but the agent must also have sent a message within two heartbeats.
+  bool has_recent_sample(Tick now) const;
   /// Returns whether the reconciler is ready according to an observation made in this run.
   bool is_ready(std::string_view reconciler_name) const;
 

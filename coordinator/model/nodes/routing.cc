@@ -2,14 +2,10 @@
 
 #include <algorithm>
 
-#include "coordinator/model/limits.h"
-
 namespace skep::coordinator {
 
 const protocol::RoutingStatus* routing_report(const NodeState& node, Tick now) {
-  const bool recent = node.phase == Phase::Online && node.history.samples > 0 && node.last_seen &&
-                      now - *node.last_seen <= 2 * kHeartbeatInterval;
-  if (!recent || !node.health || node.health->routing.members.empty()) return nullptr;
+  if (!node.has_recent_sample(now) || node.health->routing.members.empty()) return nullptr;
   return &node.health->routing;
 }
 

@@ -4,18 +4,9 @@
 #include <utility>
 #include <vector>
 
-#include "coordinator/model/limits.h"
 #include "coordinator/model/nodes/routing.h"
 
 namespace skep::coordinator {
-namespace {
-
-bool has_recent_site_report(const NodeState& node, Tick now) {
-  return node.phase == Phase::Online && node.history.samples > 0 && node.last_seen &&
-         now - *node.last_seen <= 2 * kHeartbeatInterval && node.health && node.health->site;
-}
-
-}  // namespace
 
 protocol::SiteNumber site_number(const ClusterState& state) {
   return static_cast<protocol::SiteNumber>(state.get(fact::kSiteNumber));
@@ -68,7 +59,7 @@ std::string site_name(const ClusterState& state, const Config& config,
 std::optional<protocol::SiteStatus> current_site_status(const Fleet& fleet, Tick now) {
   std::vector<const NodeState*> reporting;
   for (const NodeState& node : fleet.nodes) {
-    if (has_recent_site_report(node, now)) reporting.push_back(&node);
+    if (node.has_recent_sample(now) && node.health->site) reporting.push_back(&node);
   }
   if (reporting.empty()) return std::nullopt;
 

@@ -31,18 +31,21 @@ using protocol::TableCheck;
 /// another copy would not cure.
 constexpr Duration kAutomaticResyncInterval = std::chrono::days(1);
 
-bool has_current_sample(const NodeState& node) {
-  return node.phase == Phase::Online && node.history.samples > 0 && node.health;
-}
-
 const std::vector<TableCheck>& table_checks(const NodeState& node) {
   static const std::vector<TableCheck> kNone;
-  return has_current_sample(node) ? node.health->table_checks : kNone;
+  return node.has_current_sample() ? node.health->table_checks : kNone;
+}
+
+/// Returns the agent's result for `table`, or null if it has not read it since MariaDB started.
+const TableCheck* find_table_check(const NodeState& node, const std::string& table) {
+  const auto& checks = table_checks(node);
+  const auto found = std::ranges::find(checks, table, &TableCheck::table);
+  return found == checks.end() ? nullptr : &*found;
 }
 
 /// Position recovery opens the files first. It does not need all that MariaDB does.
 std::string startup_error(const NodeState& node) {
-  if (!has_current_sample(node) || node.health->galera.answered) return "";
+  if (!node.has_current_sample() || node.health->galera.answered) return "";
   const std::string& damage = node.position_findings().damage;
   return damage.empty() ? node.galera_findings().damage : damage;
 }
@@ -70,15 +73,9 @@ Result<void> check_is_sound(const PolicyInput& input, const NodeState& other,
 
 }  // namespace
 
-const TableCheck* find_table_check(const NodeState& node, const std::string& table) {
-  const auto& checks = table_checks(node);
-  const auto found = std::ranges::find(checks, table, &TableCheck::table);
-  return found == checks.end() ? nullptr : &*found;
-}
-
 std::string corrupt_table(const ClusterState& state, const NodeState& node) {
   const std::string& known = state.get(fact::kCorruptTable.of(node.name));
-  const bool answers = has_current_sample(node) && node.health->galera.answered;
+  const bool answers = node.has_current_sample() && node.health->galera.answered;
   if ((known == kAllTables && !answers) || !startup_error(node).empty())
     return std::string(kAllTables);
   const TableCheck* latest = find_table_check(node, known);

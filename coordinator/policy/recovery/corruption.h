@@ -2,7 +2,6 @@
 
 #pragma once
 
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,9 +13,6 @@ namespace skep::coordinator {
 
 /// Stands for the corrupt table of a member that cannot even start on its data.
 inline constexpr std::string_view kAllTables = "*";
-
-/// Returns the agent's result for `table`, or null if it has not read it since MariaDB started.
-const protocol::TableCheck* find_table_check(const NodeState& node, const std::string& table);
 
 /// Returns the table that is corrupt on the node, as in protocol::TableCheck, or kAllTables, or "".
 std::string corrupt_table(const ClusterState& state, const NodeState& node);
