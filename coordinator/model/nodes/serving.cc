@@ -27,6 +27,10 @@ std::string describe_not_arbitrating(const NodeState& node, const Membership& me
 
 }  // namespace
 
+bool reports_member_down(const NodeState& node) {
+  return node.phase == Phase::Online && node.health && !node.health->galera.container_running;
+}
+
 bool is_arbitrating(const NodeState& node, const Membership& members) {
   return is_joined_arbitrator(node) && members.arbitrators_seen >= members.arbitrators_joined;
 }

@@ -35,6 +35,10 @@ bool holds_data(const NodeState& node, const std::string& state_uuid);
 /// Like holds_data(), but also requires wsrep_ready. That includes donors and excludes joiners.
 bool accepts_queries(const NodeState& node, const std::string& state_uuid);
 
+/// Returns whether the node itself reports that its member is not running. That is false for an
+/// offline node, whose member may be running.
+bool reports_member_down(const NodeState& node);
+
 /// Returns whether the node is an arbitrator that votes in the serving members' view. Only they can
 /// confirm that, and only by number, so during a replacement both arbitrators must be in it.
 bool is_arbitrating(const NodeState& node, const Membership& members);

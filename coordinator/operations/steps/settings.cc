@@ -36,11 +36,6 @@ Direction direction_of(const Operation& operation) {
   return operation.failure ? Direction{params.to, params.from} : Direction{params.from, params.to};
 }
 
-/// Returns whether the node itself reports that its member is not running.
-bool reports_member_down(const NodeState& node) {
-  return node.phase == Phase::Online && node.health && !node.health->galera.container_running;
-}
-
 /// Returns the entry that gives the node its next settings, or nullopt if it has them.
 std::optional<Entry> switch_settings(const StepInput& input) {
   const protocol::ServerSettings& next = direction_of(input.operation).to;

@@ -77,11 +77,6 @@ Gate gate_disk_space(const PolicyInput& input, const NodeState& node) {
                   replacing ? "abort and then " : "", configured_name(node.name).value));
 }
 
-/// False for an offline node, whose MariaDB may be running.
-bool reports_mariadb_stopped(const NodeState& node) {
-  return node.phase == Phase::Online && node.health && !node.health->galera.container_running;
-}
-
 /// Returns whether the node had its turn, but lacks the space to set its inconsistent data aside.
 /// It stays stopped until the operator acts, so the other joiners go first.
 bool is_held_for_space(const PolicyInput& input, const NodeState& node) {
@@ -89,7 +84,7 @@ bool is_held_for_space(const PolicyInput& input, const NodeState& node) {
   if (galera == nullptr || galera->report.reason != Reason::NoSpaceToSetAside) return false;
   const bool had_its_turn =
       is_member(input.state, node.name) || is_join_allowed(input.state, node.name);
-  return had_its_turn && reports_mariadb_stopped(node);
+  return had_its_turn && reports_member_down(node);
 }
 
 /// Returns whether the node may still have, or run on, the data that a restore has replaced. That
@@ -142,7 +137,7 @@ std::vector<NodeId> joiners(const PolicyInput& input) {
 /// Returns whether the member is stopped, and lost its state in an SST or a schema change.
 bool has_lost_state(const PolicyInput& input, const NodeState& node) {
   return is_member(input.state, node.name) && !is_paused(input.state, node.name) &&
-         reports_mariadb_stopped(node) && node.galera_findings().stateless;
+         reports_member_down(node) && node.galera_findings().stateless;
 }
 
 /// Members that lost their state take their SSTs one at a time, in node order. They do not count

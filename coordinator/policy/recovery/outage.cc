@@ -19,6 +19,7 @@
 #include "common/reasons/policy.h"
 #include "coordinator/model/nodes/roster.h"
 #include "coordinator/model/nodes/servers.h"
+#include "coordinator/model/nodes/serving.h"
 #include "coordinator/policy/maintenance/pause.h"
 #include "coordinator/policy/maintenance/stop_order.h"
 #include "coordinator/policy/recovery/gate_recovery.h"
@@ -162,8 +163,7 @@ bool needs_automatic_recovery(const PolicyInput& input) {
       maintenance >= Maintenance::Stopped) {
     if (maintenance != Maintenance::Starting) return false;
     const NodeState& node = input.fleet.nodes.front();
-    const bool exited =
-        node.phase == Phase::Online && node.health && !node.health->galera.container_running;
+    const bool exited = reports_member_down(node);
     if (exited && node.galera_findings().stopped) return true;
   }
   const bool may_restore = may_restore_primary(input);

@@ -69,8 +69,7 @@ std::vector<NodeId> preferred_donors(const PolicyInput& input, const NodeId& nod
 std::optional<Decision> follow_serving_series(const PolicyInput& input) {
   if (input.state.facts.nodes_with(fact::kNodeSettings).empty()) return std::nullopt;
   for (const NodeState& node : input.fleet.nodes) {
-    const bool down =
-        node.phase == Phase::Online && node.health && !node.health->galera.container_running;
+    const bool down = reports_member_down(node);
     const bool planned = input.state.get(fact::kMaintenance.of(node.name)) == Maintenance::Stopped;
     if (!down || planned || node.arbitrator) continue;
     const protocol::ServerSettings* serving = other_serving_series(input, node.name);
