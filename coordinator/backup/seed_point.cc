@@ -43,9 +43,10 @@ Result<protocol::ResolvedTarget> find_seed_point_on_node(
 bool may_be_reachable_from_nodes(const Config& config, const std::string& location,
                                  const Error& error) {
   if (config.capabilities.on_this_computer) return false;
+  const bool is_directory_missing_here =
+      location.starts_with('/') && error.reason == Reason::RepositoryNotFound;
   return error.reason == Reason::RepositoryUnreachable ||
-         error.reason == Reason::RepositoryNotMounted ||
-         (location.starts_with('/') && error.reason == Reason::RepositoryNotFound);
+         error.reason == Reason::RepositoryNotMounted || is_directory_missing_here;
 }
 
 }  // namespace skep::coordinator

@@ -154,8 +154,9 @@ void BackupClient::avoid_writer() {
     const bool reaches_repository =
         std::ranges::count(each.status.problems, protocol::BackupActivity::Repository,
                            &protocol::BackupProblem::activity) == 0;
-    return !each.writer && each.serving && each.status.alive && each.is_undisturbed &&
-           !each.data_differs && reaches_repository;
+    const bool is_sound_member = each.serving && each.is_undisturbed && !each.data_differs;
+    const bool can_back_up = each.status.alive && reaches_repository;
+    return !each.writer && is_sound_member && can_back_up;
   });
   if (other != nodes_.end()) std::iter_swap(nodes_.begin(), other);
 }

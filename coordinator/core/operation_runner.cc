@@ -143,6 +143,7 @@ void OperationRunner::on_corrupt_member(const NodeState& node) {
   if (!donor) return;
   auto decision = operations::submit(run_.policy_input(), ResyncParams{node.name, *donor});
   if (!decision) return;
+  // submit_unasked() cannot add this, and a crash must not separate it from the operation.
   decision->entries.emplace_back(Put{{{fact::kLastAutomaticResync, run_.now().utc}}});
   record(std::move(*decision));
 }

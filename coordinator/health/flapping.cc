@@ -80,8 +80,9 @@ bool check_link(const PolicyInput& input, const NodeState& node, Conditions& con
   // TCP hides a loss of one packet in a hundred, which thus does not explain a slowness under load.
   const Tick now = input.now.tick;
   const bool is_down = !current_writer(input.fleet, now);
-  const bool does_harm = are_commits_disturbed(input.fleet, now) ||
-                         (is_heavy_loss && (is_down || are_commits_held_back(input.fleet, now))) ||
+  const bool loss_explains_delay =
+      is_heavy_loss && (is_down || are_commits_held_back(input.fleet, now));
+  const bool does_harm = are_commits_disturbed(input.fleet, now) || loss_explains_delay ||
                          agreed_lapses(input.fleet, node).is_recurring();
   const std::string message = "its link to " + join(peers, ", ") + " keeps losing packets";
   const std::vector<std::string> diagnosis{

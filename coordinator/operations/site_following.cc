@@ -38,7 +38,9 @@ Result<void> check_stop_gtid(const PolicyInput& input, const SiteStatus& status,
   const auto site = gtid ? protocol::site_of_domain(gtid->domain) : std::nullopt;
   const auto applied = site ? applied_site_sequence(status, *gtid) : std::nullopt;
   const protocol::SiteNumber primary = status.leadership.primary;
-  if (!site || *site == site_number(input.state) || (*site != primary && !applied)) {
+  const bool is_from_other_site = site && *site != site_number(input.state);
+  const bool is_from_known_primary = site == primary || applied.has_value();
+  if (!is_from_other_site || !is_from_known_primary) {
     return refusal(
         Reason::CannotStopThere, text + " is not a GTID of the primary. Nothing was changed",
         {.cause =

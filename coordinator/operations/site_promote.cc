@@ -74,8 +74,9 @@ Done complete_site_promotion(const StepInput& input, const SiteStatus& status) {
 bool is_site_writer_open(const StepInput& input) {
   const auto writer = current_writer(input.fleet, input.now.tick);
   const NodeState* node = writer ? input.fleet.find(*writer) : nullptr;
-  return node != nullptr && node->phase == Phase::Online && node->health && node->health->site &&
-         node->health->site->writable;
+  if (node == nullptr || node->phase != Phase::Online || !node->health) return false;
+  const auto& site = node->health->site;
+  return site && site->writable;
 }
 
 }  // namespace

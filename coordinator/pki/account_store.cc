@@ -156,7 +156,8 @@ Result<void> load_accounts(const std::string& directory, const Facts& facts, con
     // Nobody has asked for this password, and no application can know it yet.
     const bool is_unknown =
         version == 0U && (inherits_users || !facts.has(fact::kAppliedPassword.of(user.name)));
-    user.keep_existing_password = is_unknown || (shares_users && version && !is_rotated);
+    const bool may_be_outdated = shares_users && version && !is_rotated;
+    user.keep_existing_password = is_unknown || may_be_outdated;
   }
   return request.applies_inputs() ? load_init_scripts(directory, accounts) : Result<void>{};
 }

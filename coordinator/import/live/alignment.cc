@@ -59,7 +59,8 @@ std::optional<LoggedTransaction> TransactionReader::add(const BinlogEvent& event
   const bool is_savepoint =
       is_open_ && mentions_any(truncated(event.info, 12), {"savepoint ", "rollback to "});
   if (is_query && !commits && !is_savepoint) current_.statement = without_xid(event.info);
-  if (!commits && (is_open_ || !is_query)) return std::nullopt;
+  const bool is_standalone_statement = is_query && !is_open_;
+  if (!commits && !is_standalone_statement) return std::nullopt;
   is_open_ = false;
   tables_.clear();
   current_.end = event.end;

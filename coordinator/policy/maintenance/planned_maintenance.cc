@@ -34,8 +34,10 @@ bool has_failed_by_itself(const ClusterState& state, const NodeState& node, cons
   const bool is_meant_to_run =
       state.get(fact::kMaintenance.of(node.name)) <= Maintenance::Drained &&
       step.node == node.name && leaves_member_running(step.kind);
-  return is_meant_to_run && node.phase == Phase::Online && node.health &&
-         !accepts_queries(node, state.get(fact::kStateUuid)) && !node.arbitrator;
+  const bool is_reporting = node.phase == Phase::Online && node.health;
+  const bool refuses_queries =
+      !node.arbitrator && !accepts_queries(node, state.get(fact::kStateUuid));
+  return is_meant_to_run && is_reporting && refuses_queries;
 }
 
 }  // namespace
