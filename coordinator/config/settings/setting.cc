@@ -15,6 +15,10 @@ std::string integer_text(const Setting& setting, std::uint64_t value) {
   return value < setting.range.min ? "" : std::to_string(value);
 }
 
+std::string duration_text(const Setting& setting, Duration duration) {
+  return setting.type == Type::Timeout ? format_timeout(duration) : format_period(duration);
+}
+
 std::string member_text(const Setting& setting) {
   const Member* member = &setting.member;
   if (const auto* number = std::get_if<IntegerPointer>(member))
@@ -98,10 +102,6 @@ std::string exact_size(Bytes size) {
   if (size.count % gib(1).count == 0) return std::to_string(size.count / gib(1).count) + " GiB";
   if (size.count % mib(1).count == 0) return std::to_string(size.count / mib(1).count) + " MiB";
   return std::to_string(size.count) + " B";
-}
-
-std::string duration_text(const Setting& setting, Duration duration) {
-  return setting.type == Type::Timeout ? format_timeout(duration) : format_period(duration);
 }
 
 std::string range_of_durations(const Setting& setting) {

@@ -178,8 +178,7 @@ PlanValues plan_values(const Settings& settings);
 std::string exact_size(Bytes size);
 std::string flag_text(bool flag);
 
-/// For a Period or a Timeout: return text such as "12h", and such as "0s to 600s".
-std::string duration_text(const Setting& setting, Duration duration);
+/// For a Period or a Timeout: returns text such as "0s to 600s".
 std::string range_of_durations(const Setting& setting);
 
 }  // namespace skep::coordinator::config

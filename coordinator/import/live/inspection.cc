@@ -1,6 +1,5 @@
 #include "coordinator/import/live/inspection.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "common/processes.h"

@@ -13,7 +13,6 @@
 #include "common/strings.h"
 #include "coordinator/config/zones.h"
 #include "coordinator/model/nodes/roster.h"
-#include "coordinator/model/nodes/servers.h"
 
 namespace skep::coordinator {
 namespace {
