@@ -105,7 +105,9 @@ bool is_encrypted(const std::string& text) {
 /// Returns whether the disk is being wiped, or was never mounted after that.
 bool lacks_volumes(const std::string& text) {
   const auto claim = decode_claim(text);
-  return claim && (claim->unwiped || (claim->encrypted && !was_mounted(text)));
+  if (!claim) return false;
+  const bool awaits_first_mount = claim->encrypted && !was_mounted(text);
+  return claim->unwiped || awaits_first_mount;
 }
 
 std::unique_ptr<Reconciler> make_erasure_reconciler(const Context& context) {
@@ -175,7 +177,7 @@ Reconcilers teardown_reconcilers(const Context& context) {
   }
   // The wipe follows the step that guarantees a stopped member.
   auto& stop = erases ? containers.back() : containers.front();
-  if (wipes) stop = std::make_unique<galera::WipeReconciler>(std::move(stop), context.spec);
+  if (wipes) stop = std::make_unique<galera::WipeDataReconciler>(std::move(stop), context.spec);
   append_reconcilers(reconcilers, std::move(containers));
   reconcilers.push_back(std::make_unique<firewall::FirewallReconciler>(context));
   reconcilers.push_back(std::make_unique<resolv::ResolvReconciler>(context));

@@ -84,10 +84,10 @@ Decision next_wipe_step(const WipeFacts& facts, const protocol::NodeSpec& spec) 
 
 }  // namespace
 
-WipeReconciler::WipeReconciler(std::unique_ptr<Reconciler> inner, protocol::NodeSpec spec)
+WipeDataReconciler::WipeDataReconciler(std::unique_ptr<Reconciler> inner, protocol::NodeSpec spec)
     : inner_(std::move(inner)), spec_(std::move(spec)) {}
 
-std::vector<Effect> WipeReconciler::probes() const {
+std::vector<Effect> WipeDataReconciler::probes() const {
   std::vector<Effect> all{ListDirectory{.path = spec_.disk.mysql_path},
                           ListDirectory{.path = database::data_directory(spec_)},
                           ReadFile{.path = bootstrap_marker_path(spec_)},
@@ -96,18 +96,19 @@ std::vector<Effect> WipeReconciler::probes() const {
   return all;
 }
 
-std::vector<Effect> WipeReconciler::follow_up_probes(std::span<const EffectResult> results) const {
+std::vector<Effect> WipeDataReconciler::follow_up_probes(
+    std::span<const EffectResult> results) const {
   return inner_->follow_up_probes(results.subspan(kWipeProbes));
 }
 
-Result<Decision> WipeReconciler::decide(std::span<const EffectResult> results) const {
+Result<Decision> WipeDataReconciler::decide(std::span<const EffectResult> results) const {
   auto decision = inner_->decide(results.subspan(kWipeProbes));
   if (!decision || !std::holds_alternative<Satisfied>(*decision)) return decision;
   ASSIGN_OR_RETURN(auto facts, read(results));
   return next_wipe_step(facts, spec_);
 }
 
-Findings WipeReconciler::findings(std::span<const EffectResult> results) const {
+Findings WipeDataReconciler::findings(std::span<const EffectResult> results) const {
   return inner_->findings(results.subspan(kWipeProbes));
 }
 

@@ -11,9 +11,9 @@
 
 namespace skep::agent::galera {
 
-class WipeReconciler : public Reconciler {
+class WipeDataReconciler : public Reconciler {
  public:
-  WipeReconciler(std::unique_ptr<Reconciler> inner, protocol::NodeSpec spec);
+  WipeDataReconciler(std::unique_ptr<Reconciler> inner, protocol::NodeSpec spec);
 
   std::string_view name() const override { return inner_->name(); }
   protocol::Stage stage() const override { return inner_->stage(); }

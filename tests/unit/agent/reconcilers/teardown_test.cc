@@ -41,7 +41,7 @@ support::Reconcilers teardown(const TeardownOptions& options = {}) {
   add(std::make_unique<galera::GaleraReconciler>(context));
   if (options.wipes) {
     reconcilers[0] =
-        std::make_unique<galera::WipeReconciler>(std::move(reconcilers[0]), context.spec);
+        std::make_unique<galera::WipeDataReconciler>(std::move(reconcilers[0]), context.spec);
   }
   add(std::make_unique<network::NetworkReconciler>(context));
   add(std::make_unique<consul::ConsulReconciler>(context));
