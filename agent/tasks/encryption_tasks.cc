@@ -1,7 +1,5 @@
 #include "agent/tasks/encryption_tasks.h"
 
-#include <utility>
-
 #include "agent/effects/results.h"
 #include "agent/reconcilers/shared/luks.h"
 #include "common/reasons/storage.h"

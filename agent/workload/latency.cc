@@ -1,6 +1,7 @@
 #include "agent/workload/latency.h"
 
 #include <algorithm>
+#include <vector>
 
 namespace skep::agent::workload {
 namespace {

@@ -2,8 +2,8 @@
 
 #pragma once
 
+#include <cstddef>
 #include <deque>
-#include <vector>
 
 #include "common/time.h"
 #include "protocol/report/outcomes.h"

@@ -11,7 +11,6 @@
 #include <set>
 
 #include "agent/backup/repository/repository.h"
-#include "protocol/backup/settings.h"
 
 namespace skep::backup {
 

@@ -8,6 +8,7 @@
 #include "agent/clients/database.h"
 #include "agent/tasks/checksums/barrier.h"
 #include "agent/tasks/checksums/checksum_tables.h"
+#include "protocol/mariadb/replica_hold.h"
 
 namespace skep::agent::tasks {
 namespace {

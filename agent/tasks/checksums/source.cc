@@ -7,6 +7,7 @@
 #include "common/reasons/operations.h"
 #include "common/sql.h"
 #include "common/strings.h"
+#include "protocol/mariadb/replica_hold.h"
 
 namespace skep::agent::tasks::source {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "agent/effects/effect.h"
-#include "protocol/mariadb/replica_hold.h"
+#include "protocol/mariadb/file_position.h"
 #include "protocol/spec/node_spec.h"
 
 namespace skep::agent::tasks::source {

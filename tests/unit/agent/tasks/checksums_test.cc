@@ -6,6 +6,7 @@
 #include "common/reasons/operations.h"
 #include "common/strings.h"
 #include "protocol/encoding/codec.h"
+#include "protocol/mariadb/replica_hold.h"
 
 namespace skep::agent::tasks {
 namespace checksums_test {
