@@ -25,9 +25,8 @@ constexpr Duration kRoleRetryDelay{1'000};
 
 /// Returns whether the agent of the recorded writer has shown that it knows the record.
 bool has_writer_reported(const Snapshot& snapshot) {
-  if (!snapshot.tables || !snapshot.tables->handovers) return false;
-  const auto row = snapshot.tables->handovers->find(snapshot.record.writer);
-  return row != snapshot.tables->handovers->end() && row->second.version == snapshot.record.version;
+  const HandoverRecord* handover = snapshot.find_handover(snapshot.record.writer);
+  return handover != nullptr && handover->version == snapshot.record.version;
 }
 
 }  // namespace
@@ -47,9 +46,10 @@ void RoleKeeper::advance(const protocol::NodeSpec& spec, Snapshot& snapshot,
   time_true(is_move_planned(spec, snapshot), planned_since_, now);
 
   const Member* own = snapshot.find(spec.node);
+  const bool is_in_view = own != nullptr && own->usability != Usability::Down;
   // A joiner is in the view, but has not opened its socket yet.
-  const bool is_up = own != nullptr && own->usability != Usability::Down &&
-                     (own->role || local.synced) && snapshot.record.version > 0;
+  const bool has_open_socket = is_in_view && (own->role || local.synced);
+  const bool is_up = has_open_socket && snapshot.record.version > 0;
   SessionCloser::Goal goal = SessionCloser::Goal::None;
   if (spec.endpoint.single_writer && is_up && own->role == MemberRole::Writer) {
     if (planned_since_) goal = SessionCloser::Goal::EndLongTransactions;
@@ -96,17 +96,19 @@ std::optional<RunSql> RoleKeeper::next_role(const protocol::NodeSpec& spec,
   }
 
   if (snapshot.record.writer == spec.node) {
-    const bool is_complete = own.role == MemberRole::Writer &&
-                             own.proxies == haproxy::source_addresses(spec) &&
-                             (own.sync_wait == kWriterSyncWait || !sets_sync_wait(spec));
+    const bool accepts_all_proxies = own.proxies == haproxy::source_addresses(spec);
+    const bool is_sync_wait_right = own.sync_wait == kWriterSyncWait || !sets_sync_wait(spec);
+    const bool is_complete =
+        own.role == MemberRole::Writer && accepts_all_proxies && is_sync_wait_right;
     if (is_complete || !is_writer_port_vacated(spec, snapshot)) return std::nullopt;
     return take_writer_role(spec, snapshot.record.version);
   }
   // A connection that a proxy sent too late would stay read-only in its client's pool. So the role
   // stays until all proxies have left, or those that have not are evidently without an agent.
-  const bool may_step_down = own.role == MemberRole::None || own.role == MemberRole::Reader ||
-                             (closer_.is_done() && have_all_proxies_followed(spec, snapshot)) ||
-                             snapshot.record_age >= kRecordDeliveryTime;
+  const bool lacks_writer_role = own.role == MemberRole::None || own.role == MemberRole::Reader;
+  const bool have_clients_left = closer_.is_done() && have_all_proxies_followed(spec, snapshot);
+  const bool is_record_delivered = snapshot.record_age >= kRecordDeliveryTime;
+  const bool may_step_down = lacks_writer_role || have_clients_left || is_record_delivered;
   const std::string proxies = proxies_of_reader(spec, snapshot, last_as_writer_);
   const bool is_complete = own.role == MemberRole::Reader && own.proxies == proxies;
   if (is_complete || !may_step_down) return std::nullopt;

@@ -78,6 +78,13 @@ struct Snapshot {
         members, [&node](const Member& member) { return member.peer.node == node; });
     return found == members.end() ? nullptr : &*found;
   }
+
+  /// Returns null if `node` has no handover row, or if the table could not be read.
+  const HandoverRecord* find_handover(const NodeId& node) const {
+    if (!tables || !tables->handovers) return nullptr;
+    const auto row = tables->handovers->find(node);
+    return row == tables->handovers->end() ? nullptr : &row->second;
+  }
 };
 
 }  // namespace skep::agent::routing

@@ -45,11 +45,9 @@ bool have_all_proxies_followed(const protocol::NodeSpec& spec, const Snapshot& s
 std::string proxies_of_reader(const protocol::NodeSpec& spec, const Snapshot& snapshot,
                               std::uint64_t last_as_writer) {
   const auto is_left_behind = [&](const NodeId& node) {
-    if (!snapshot.tables || !snapshot.tables->handovers) return false;
-    const auto row = snapshot.tables->handovers->find(node);
+    const HandoverRecord* handover = snapshot.find_handover(node);
     // Without a version, the proxy has no route yet, or is already draining the old one.
-    return row != snapshot.tables->handovers->end() && row->second.version > 0 &&
-           row->second.version <= last_as_writer;
+    return handover != nullptr && handover->version > 0 && handover->version <= last_as_writer;
   };
   std::vector<std::string> addresses;
   for (const protocol::Peer& peer : spec.peers) {
