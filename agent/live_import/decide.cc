@@ -27,6 +27,14 @@ bool has_new_failure(const Observation& seen) {
   return has_failed(seen.replica) && !operator_has_resumed && seen.row->error.empty();
 }
 
+/// Like resume_position(), for a row with a file position.
+std::optional<FilePosition> resume_file_position(const Observation& seen) {
+  if (seen.row->exact) return seen.row->file_position;
+  // The other members may have committed a transaction that was interrupted here.
+  if (seen.row->holder != Holder::Self || was_interrupted(seen.replica)) return std::nullopt;
+  return seen.replica.applied;
+}
+
 bool knows_position(const Observation& seen) {
   return seen.row->file_position ? resume_file_position(seen).has_value()
                                  : resume_position(seen).has_value();
@@ -64,8 +72,10 @@ bool needs_new_connection(const Standing& standing, const Replica& replica) {
 
 /// Only a new start makes the follower forget the GTIDs that it has recorded.
 bool must_restart_to_forget(const Standing& standing, const Replica& replica) {
-  return standing.site && standing.has_recorded_many && !standing.paused &&
-         !standing.site->is_awaited && replica.is_connected() && !replica.is_held;
+  if (!standing.site || !standing.has_recorded_many) return false;
+  const bool may_restart = !standing.paused && !standing.site->is_awaited;
+  const bool follows_freely = replica.is_connected() && !replica.is_held;
+  return may_restart && follows_freely;
 }
 
 Change finish(const ImportSpec& spec, const SiteTerms& site, const Observation& seen) {
@@ -157,13 +167,6 @@ std::optional<GtidPosition> resume_position(const Observation& seen) {
   for (const auto& [domain, last] : seen.logged.domains) unexplained.domains.erase(domain);
   if (position.distance_to(unexplained) > 0) return std::nullopt;
   return position;
-}
-
-std::optional<FilePosition> resume_file_position(const Observation& seen) {
-  if (seen.row->exact) return seen.row->file_position;
-  // The other members may have committed a transaction that was interrupted here.
-  if (seen.row->holder != Holder::Self || was_interrupted(seen.replica)) return std::nullopt;
-  return seen.replica.applied;
 }
 
 Change decide(const ImportSpec& spec, const Standing& standing, const Observation& seen) {

@@ -135,9 +135,6 @@ struct Change {
 /// member cannot tell. It is final only while no replica runs. `seen.row` must be set.
 std::optional<GtidPosition> resume_position(const Observation& seen);
 
-/// The same for a row with a file position.
-std::optional<FilePosition> resume_file_position(const Observation& seen);
-
 Change decide(const protocol::ImportSpec& spec, const Standing& standing, const Observation& seen);
 
 protocol::ImportStatus describe(const protocol::ImportSpec& spec, const Observation& seen);

@@ -105,8 +105,9 @@ Replica parse_replica(const Rows& rows) {
                .has_applied_all = contains(row[kSqlState], "has read all relay log")};
     replica.is_failure_harmless = is_harmless_failure(replica.apply_errno, row[kSqlErrno + 1]);
     const bool is_paused = !replica.applying && row[kUntil] == "None";
-    replica.is_held =
-        replica.receiving && replica.apply_errno == 0 && (is_paused || row[kUntil] == "Master");
+    const bool stops_at_file_position = row[kUntil] == "Master";
+    const bool receives_without_failure = replica.receiving && replica.apply_errno == 0;
+    replica.is_held = receives_without_failure && (is_paused || stops_at_file_position);
     replica.follows_by_file = row[kUsingGtid] == "No";
     // A start sets these filters, and a restart of the server clears them.
     if (contains(split(row[kIgnoredTables], ','), "skep.%"))

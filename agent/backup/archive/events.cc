@@ -58,12 +58,13 @@ std::optional<protocol::RestoreTarget> target_at(const Catalog& catalog,
   for (auto backup = catalog.backups.rbegin(); backup != catalog.backups.rend(); ++backup) {
     // With imported transactions, a backup is later than its GTID.
     const std::uint64_t from = sequence_of(backup->gtid) + (backup->imported_gtid.empty() ? 0 : 1);
-    if (from <= sequence && !catalog.failed_verification(*backup) &&
-        chain_of(catalog, *backup) == chain_of(segment) &&
-        sequence < sequence_of(range_of(catalog, *backup).to_gtid) &&
-        sequence <= sequence_of(restorable_range(catalog, *backup).to_gtid)) {
+    if (from > sequence || catalog.failed_verification(*backup)) continue;
+    if (chain_of(catalog, *backup) != chain_of(segment)) continue;
+    const bool archive_goes_further = sequence < sequence_of(range_of(catalog, *backup).to_gtid);
+    if (!archive_goes_further) continue;
+    const bool is_restorable = sequence <= sequence_of(restorable_range(catalog, *backup).to_gtid);
+    if (is_restorable)
       return protocol::RestoreTarget{.backup = backup->id(), .to_gtid = gtid_in(segment, sequence)};
-    }
   }
   return std::nullopt;
 }

@@ -30,7 +30,9 @@ std::size_t binlogs_to_purge(const LocalBinlogs& logs) {
   for (; purged + 1 < logs.sizes.size(); ++purged) {
     const bool is_newest_closed = purged + 2 == logs.sizes.size();
     const bool is_held = std::ranges::count(logs.held, purged) > 0 && available >= reserve;
-    if (total <= available && (total <= logs.limit || is_newest_closed || is_held)) break;
+    const bool may_exceed_limit = is_newest_closed || is_held;
+    const bool leaves_enough_space = total <= available;
+    if (leaves_enough_space && (total <= logs.limit || may_exceed_limit)) break;
     total.count -= logs.sizes[purged].count;
     available.count += logs.sizes[purged].count;
   }

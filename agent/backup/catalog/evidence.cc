@@ -20,9 +20,11 @@ IsUnaffected made_after(Utc time) {
 /// A backup that already contains a transaction does not have to replay it.
 IsUnaffected made_after_transaction(const BackupRecord& failed, const ReplayRecord& replay) {
   return [&failed, &replay](const BackupRecord& backup) {
-    return backup.time > failed.time &&
-           (backup.position.uuid != failed.position.uuid ||
-            sequence_of(backup.gtid) > replay.reached || backup.time > replay.snapshot.time);
+    if (backup.time <= failed.time) return false;
+    const bool is_of_other_timeline = backup.position.uuid != failed.position.uuid;
+    const bool contains_transaction = sequence_of(backup.gtid) > replay.reached;
+    const bool is_newer_than_replay = backup.time > replay.snapshot.time;
+    return is_of_other_timeline || contains_transaction || is_newer_than_replay;
   };
 }
 

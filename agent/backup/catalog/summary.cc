@@ -63,8 +63,11 @@ bool needs_first_backup(const protocol::BackupList& list, const protocol::Backup
   const std::string& series = settings.server.series;
   const std::uint64_t resync = settings.backup.last_resync;
   return std::ranges::none_of(list.backups, [&](const ListedBackup& backup) {
-    return backup.timeline == settings.state_uuid && (series.empty() || backup.series == series) &&
-           (!archiving || !backup.gtid.empty()) && (resync == 0 || backup.resync == resync);
+    const bool fits_timeline = backup.timeline == settings.state_uuid;
+    const bool fits_series = series.empty() || backup.series == series;
+    const bool fits_archive = !archiving || !backup.gtid.empty();
+    const bool follows_last_resync = resync == 0 || backup.resync == resync;
+    return fits_timeline && fits_series && fits_archive && follows_last_resync;
   });
 }
 

@@ -67,9 +67,11 @@ bool is_valid_record(const BackupRecord& backup) {
 }
 bool is_valid_record(const SegmentRecord& segment) {
   // Skep 1.0 wrote segments that start at 0 when the GTIDs wrapped around.
-  return protocol::is_uuid(segment.timeline) && segment.first > 0 &&
-         segment.first <= segment.last && is_plausible_time(segment.first_time) &&
-         is_plausible_time(segment.last_time) && is_plausible_time(segment.chain);
+  const bool has_valid_range = segment.first > 0 && segment.first <= segment.last;
+  const bool has_plausible_times = is_plausible_time(segment.first_time) &&
+                                   is_plausible_time(segment.last_time) &&
+                                   is_plausible_time(segment.chain);
+  return protocol::is_uuid(segment.timeline) && has_valid_range && has_plausible_times;
 }
 bool is_valid_record(const StateRecord& state) {
   return is_plausible_time(state.time);

@@ -16,8 +16,8 @@ constexpr Duration kReplayDelay = std::chrono::minutes(2);
 /// How often the segments that are new since the last read are read.
 constexpr Duration kTimeBetweenReads = std::chrono::hours(1);
 
-bool is_from_future(const Snapshot& snapshot, Utc now) {
-  return snapshot.time > now + kMaxClockDifference;
+bool is_from_future(Utc time, Utc now) {
+  return time > now + kMaxClockDifference;
 }
 
 /// Returns whether replays of earlier backups can end at `backup`.
@@ -54,8 +54,8 @@ std::optional<Utc> replay_time(const Catalog& catalog, const BackupRecord& backu
   if (failed_replay(catalog, backup) != nullptr) return std::nullopt;
   // A backup from a clock that was ahead does not wait until its time has come.
   const auto soon_after = [&](const BackupRecord& made) {
-    const bool is_ahead = made.time > now + kMaxClockDifference;
-    return is_ahead ? now : made.time + std::min(kReplayDelay, verify_interval);
+    return is_from_future(made.time, now) ? now
+                                          : made.time + std::min(kReplayDelay, verify_interval);
   };
   const ReplayRecord* furthest = furthest_replay(catalog, backup);
   if (furthest == nullptr) return soon_after(backup);
@@ -103,7 +103,7 @@ std::optional<Utc> next_read_time(const Catalog& catalog, const protocol::Backup
                                   Utc now) {
   const Duration interval = std::min(kTimeBetweenReads, settings.backup.schedule.verify_interval);
   if (interval <= Duration{0} || catalog.segments.empty()) return std::nullopt;
-  if (catalog.readings.empty() || is_from_future(catalog.readings.back().snapshot, now)) {
+  if (catalog.readings.empty() || is_from_future(catalog.readings.back().snapshot.time, now)) {
     const auto uploaded = [](const SegmentRecord& segment) { return segment.snapshot.time; };
     return uploaded(std::ranges::min(catalog.segments, {}, uploaded)) + interval;
   }
@@ -114,7 +114,7 @@ std::optional<Utc> next_read_time(const Catalog& catalog, const protocol::Backup
 bool starts_new_pass(const Catalog& catalog, const protocol::BackupSettings& settings, Utc now) {
   if (catalog.readings.empty()) return true;
   const ReadingRecord& last = catalog.readings.back();
-  if (last.pass > now + kMaxClockDifference) return true;
+  if (is_from_future(last.pass, now)) return true;
   return last.finished_pass == last.pass &&
          now >= last.pass + settings.backup.schedule.verify_interval;
 }

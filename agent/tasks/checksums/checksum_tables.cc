@@ -175,8 +175,12 @@ Result<Step> ChecksumTablesTask::next_table(const TaskInput& input, const Result
   // `rows` is an error if the snapshot has ended. The coordinator asks for the remaining tables.
   has_lost_snapshot_ = has_lost_snapshot_ || !rows;
   if (std::exchange(is_on_source_, false)) return begin_table(input);
-  if (!tables.empty() && (has_lost_snapshot_ || tables.size() == slices.size() ||
-                          !tables.back().end.empty() || input.elapsed > kMaxPageTime)) {
+  const bool has_read_all = tables.size() == slices.size();
+  const bool stopped_within_table = !tables.empty() && !tables.back().end.empty();
+  const bool is_out_of_time = input.elapsed > kMaxPageTime;
+  const bool ends_page =
+      has_lost_snapshot_ || has_read_all || stopped_within_table || is_out_of_time;
+  if (!tables.empty() && ends_page) {
     return Succeeded{.message = "read " + plural(tables.size(), "table"),
                      .checksums = std::move(result_),
                      .source_checksums = std::move(source_result_)};

@@ -53,8 +53,9 @@ Result<Decision> make_physical(const Facts& facts, const Claim& claim) {
   if (progress == Progress::Done)
     return refused(Reason::PhysicalVolumeLost, " is no longer an LVM physical volume");
   const bool started = progress == Progress::Started;
-  const bool writable = is_empty(facts.partition, claim) || (started && is_half_created(disk)) ||
-                        (claim.may_overwrite_volumes() && !disk.in_use);
+  const bool is_own_attempt = started && is_half_created(disk);
+  const bool may_overwrite = claim.may_overwrite_volumes() && !disk.in_use;
+  const bool writable = is_empty(facts.partition, claim) || is_own_attempt || may_overwrite;
   if (!writable) return refused(Reason::DeviceNotEmpty, " is not empty");
   if (!started) return record_step(claim, kPhysicalStep, Progress::Started);
   if (claim.may_overwrite_volumes() && !is_half_created(disk)) {
