@@ -27,7 +27,7 @@ void read_setting(Section& galera, const Entry& entry, std::vector<options::Opti
   const auto add = [&](const Tree& value) {
     std::string text;
     if (galera.read_scalar(value, galera.full_key("settings." + entry.key), text))
-      out.push_back({entry.key, options::unquote(trim(text)), origin});
+      out.push_back({entry.key, without_quotes(trim(text)), origin});
   };
   if (entry.value.empty()) {
     out.push_back({.name = entry.key, .origin = origin});

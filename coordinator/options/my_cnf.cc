@@ -43,7 +43,8 @@ std::string unescape(std::string_view text) {
 Option parse_option_line(const std::string& line, const Origin& origin) {
   const std::size_t equals = line.find('=');
   Option option{.name = trim(line.substr(0, equals)), .origin = origin};
-  if (equals != std::string::npos) option.value = unescape(unquote(trim(line.substr(equals + 1))));
+  if (equals != std::string::npos)
+    option.value = unescape(without_quotes(trim(line.substr(equals + 1))));
   return option;
 }
 

@@ -44,7 +44,7 @@ Result<void> check_provider_line(std::string_view line) {
 /// The server runs this file with all privileges. It must come with the image: clients can get text
 /// into the data directory and into temporary files, and a spec into the option file.
 Result<void> check_init_file(const std::string& value) {
-  const std::string path = unquote(trim(value));
+  const std::string path = without_quotes(trim(value));
   if (path.empty()) return {};
   const auto is_plain = [](char c) { return is_letter_digit_or("/._-+ ", c); };
   const std::vector<std::string> parts = split(path, '/');

@@ -24,12 +24,6 @@ std::string normalize_name(std::string_view name) {
   return normalized;
 }
 
-std::string unquote(std::string_view text) {
-  const bool quoted =
-      text.size() >= 2 && text.front() == text.back() && contains("'\"", text.substr(0, 1));
-  return std::string(quoted ? text.substr(1, text.size() - 2) : text);
-}
-
 bool same_value(std::string_view a, std::string_view b) {
   return normalize_value(a) == normalize_value(b);
 }

@@ -36,9 +36,6 @@ struct Finding {
 /// Returns the name in lower case and with underscores. MariaDB accepts either case, and hyphens.
 std::string normalize_name(std::string_view name);
 
-/// Removes one pair of matching quotes from around `text`, if it has them.
-std::string unquote(std::string_view text);
-
 /// Compares values as MariaDB reads them: ON equals 1 and true, 16K equals 16384, and case does not
 /// matter. MariaDB does not understand "yes".
 bool same_value(std::string_view a, std::string_view b);
