@@ -56,7 +56,12 @@ Result<Plan> plan(const PolicyInput& input, const EncryptParams& params) {
   return result;
 }
 
+/// This is the last step in which the member still runs, and so can be compared with the others.
 Outcome try_encryption(const StepInput& input) {
+  if (input.node != nullptr) {
+    if (auto same = check_has_not_diverged(input.state, input.node->name); !same)
+      return Failed{std::move(same).error()};
+  }
   return run_task(input, {.kind = protocol::TaskKind::TryEncryption}, kEncryptionTrialTimeout);
 }
 

@@ -5,8 +5,10 @@
 #include "common/explanation.h"
 #include "common/reasons/storage.h"
 #include "coordinator/model/nodes/servers.h"
+#include "coordinator/model/view/condition_table.h"
 #include "coordinator/policy/bringup/gate_join.h"
 #include "coordinator/policy/maintenance/permit.h"
+#include "coordinator/policy/recovery/resync.h"
 #include "protocol/spec/capacity.h"
 
 namespace skep::coordinator {
@@ -53,6 +55,14 @@ Result<void> check_data_will_fit(const protocol::DiskSpec& disk, const NodeState
        .evidence = {format_bytes(data_size(node)) + " of data, for a volume of " +
                     format_bytes(volume)},
        .fix = {"Enlarge the disk, or change disks.docker and disks.mysql."}});
+}
+
+Result<void> check_has_not_diverged(const ClusterState& state, const NodeId& node) {
+  for (const ConditionAge& condition : state.get(fact::kConditionAges)) {
+    if (condition.node == node && has_trait(condition.reason, Trait::UniqueRows))
+      return unique_rows_refusal(node, condition.reason);
+  }
+  return {};
 }
 
 Result<void> check_can_wipe(const PolicyInput& input, const NodeState& node) {

@@ -59,6 +59,16 @@ TEST_F(EncryptTest, RefusesDataThatWasSetAsideEvenAfterThePlan) {
   EXPECT_EQ(members(), "sw1 sw2 sw3");
 }
 
+TEST_F(EncryptTest, RefusesAMemberWhoseSchemasHaveComeToDiffer) {
+  scale_to(3);
+  const ConditionAge differs{.node = node(2), .reason = Reason::SchemasDiffer};
+  at_step(StepKind::TryEncryption, [&] {
+    EXPECT_TRUE(harness.ledger().put({{fact::kConditionAges, std::vector{differs}}}));
+  });
+  EXPECT_EQ(reason_of(operate(EncryptParams{{node(2)}})), Reason::SchemasDiffer);
+  expect_nothing_wiped();
+}
+
 TEST_F(EncryptTest, RefusesWhileTheBinlogArchiveIsBehind) {
   harness.agent(3).backup_status = {
       .alive = true, .is_backup_node = true, .archive_lag = std::chrono::hours(1)};
