@@ -64,6 +64,8 @@ struct Thread {
   }
   bool changes_schema() const { return is_schema_change(statement.text); }
   bool holds_lock() const { return !is_applier && !locked.empty() && !changes_schema(); }
+  /// Skep writes its own tables through every member, and no migration needs those.
+  bool writes_for_application() const { return !written.empty() && !written.starts_with("skep."); }
 };
 
 std::optional<Thread> read_thread(const std::vector<std::string>& row) {
@@ -149,10 +151,9 @@ std::optional<protocol::Blocker> blame_ddl_behind_applier(const std::vector<Thre
     return !thread.is_applier && thread.changes_schema() && thread.has_metadata_locks &&
            (thread.awaits_lock() || thread.is_in_state("in isolation"));
   });
-  // Skep writes its own tables through every member, and no migration needs those.
   const bool has_applier_in_line = std::ranges::any_of(threads, [](const Thread& thread) {
     return thread.is_applier && thread.is_in_state("Waiting for certification") &&
-           !thread.written.empty() && !thread.written.starts_with("skep.");
+           thread.writes_for_application();
   });
   // DDL waits for these too, and then continues.
   const bool has_other_cause = std::ranges::any_of(threads, [](const Thread& thread) {
@@ -177,14 +178,17 @@ std::optional<protocol::Blocker> blame_for_appliers(const std::vector<Thread>& t
   });
   if (waiter == nullptr) return std::nullopt;
   if (auto holder = blame_lock_holder(threads, *waiter)) return holder;
-  // Appliers abort the transactions of clients, so only another applier is left to wait for.
+  // Appliers abort the transactions of clients, so only a rollback or another applier is left to
+  // wait for.
   const Thread* ddl = find_thread(threads, [](const Thread& thread) {
     return thread.is_applier && thread.awaits_lock() && thread.changes_schema();
   });
   const bool has_unfinished_writer = std::ranges::any_of(threads, [ddl](const Thread& thread) {
-    return &thread != ddl && thread.is_applier && !thread.written.empty();
+    return &thread != ddl && thread.is_applier && thread.writes_for_application();
   });
-  if (ddl != nullptr && has_unfinished_writer) return blame(BlockerKind::Deadlock, *ddl);
+  const bool awaits_rollback = std::ranges::any_of(threads, &Thread::rolls_back);
+  if (ddl != nullptr && has_unfinished_writer && !awaits_rollback)
+    return blame(BlockerKind::Deadlock, *ddl);
   if (waiter->awaits_lock()) return protocol::Blocker{.kind = BlockerKind::Lock};
   return std::nullopt;
 }
@@ -228,6 +232,11 @@ bool is_schema_change(std::string_view statement) {
   if (words.size() > 1 && words[0] == "set" && words[1] == "statement")
     verb = std::min(std::ranges::find(words, "for"), words.end() - 1) + 1;
   if (verb == words.end() || std::ranges::count(kVerbs, *verb) == 0) return false;
+  // ANALYZE also runs a query, and shows its plan.
+  constexpr auto kAfterAnalyze =
+      std::to_array<std::string_view>({"table", "tables", "local", "no_write_to_binlog"});
+  if (*verb == "analyze")
+    return verb + 1 != words.end() && std::ranges::count(kAfterAnalyze, verb[1]) > 0;
   // These two are replicated as transactions, if at all.
   const bool copies_rows =
       *verb == "create" && contains(words, "table") && contains(words, "select");

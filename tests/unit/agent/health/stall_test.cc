@@ -103,6 +103,14 @@ TEST(Blocker, IsADeadlockIfOnlyAppliersHoldLocks) {
        {.id = "2", .state = "Waiting for certification", .written = "shop.parent"}});
   EXPECT_EQ(blocker.value().kind, BlockerKind::Deadlock);
 
+  const ThreadRow ddl{.id = "6", .state = waiting, .info = "ALTER TABLE t FORCE"};
+  const ThreadRow own_write{
+      .id = "2", .state = "Waiting for certification", .written = "skep.site"};
+  EXPECT_EQ(blocker_among({ddl, own_write}).value().kind, BlockerKind::Lock);
+  const ThreadRow write{.id = "2", .state = "Waiting for certification", .written = "shop.u"};
+  const ThreadRow aborted{.id = "40", .user = "app", .rolls_back = true};
+  EXPECT_EQ(blocker_among({ddl, write, aborted}).value().kind, BlockerKind::Lock);
+
   const ThreadRow alone{.id = "6", .state = waiting, .info = "ALTER TABLE t", .written = "shop.t"};
   EXPECT_EQ(blocker_among({alone}).value().kind, BlockerKind::Lock) << "it takes two";
 }
@@ -153,12 +161,13 @@ TEST(Blocker, IsTheOldestHolderOfAwaitedRowsIfNothingElseExplainsTheWait) {
 }
 
 TEST(Blocker, TellsSchemaChangesFromTransactions) {
-  for (const char* ddl : {"OPTIMIZE TABLE t", "create index i on t (a)", "TRUNCATE t",
-                          "SET STATEMENT lock_wait_timeout=? FOR ALTER TABLE t FORCE"}) {
+  for (const char* ddl :
+       {"OPTIMIZE TABLE t", "create index i on t (a)", "TRUNCATE t", "ANALYZE TABLE t",
+        "SET STATEMENT lock_wait_timeout=? FOR ALTER TABLE t FORCE"}) {
     EXPECT_TRUE(workload::is_schema_change(ddl)) << ddl;
   }
   for (const char* other : {"", "SET STATEMENT", "UPDATE t SET a = ?", "DROP TEMPORARY TABLE t",
-                            "CREATE TABLE c AS SELECT * FROM t"}) {
+                            "CREATE TABLE c AS SELECT * FROM t", "ANALYZE SELECT SLEEP(?)"}) {
     EXPECT_FALSE(workload::is_schema_change(other)) << other;
   }
 }
