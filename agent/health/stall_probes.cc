@@ -44,6 +44,7 @@ bool must_close_lock_holder(const HealthState& state) {
   const MemberRun& run = state.run;
   const protocol::NodeSpec& spec = state.context.spec;
   if (!spec.endpoint.single_writer || spec.paused || !run.workload.requests_pause()) return false;
+  if (!run.blocked_since) return false;  // Only other clients are waiting.
   const bool locks_a_table = run.blocker && run.blocker->kind == protocol::BlockerKind::Lock &&
                              !run.blocker->table.empty();
   return locks_a_table && state.member_at >= run.blocker_since + kMaxTableLockStall;

@@ -245,6 +245,14 @@ TEST_F(BlockedCommits, AClientWhoseTableLockPausesTheClusterIsClosedInSingleWrit
   after(2s);
   EXPECT_TRUE(closes());
 
+  commits_per_probe = 1;
+  after(2s);
+  EXPECT_FALSE(closes()) << "commits get through";
+  commits_per_probe = 0;
+  after(6s);
+  state.run.blocker = blocker_among({applier, {.id = "40", .user = "dump", .locked = "shop.t"}});
+  EXPECT_TRUE(closes());
+
   state.context.spec.paused = true;
   EXPECT_FALSE(closes());
   state.context.spec.paused = state.context.spec.endpoint.single_writer = false;
