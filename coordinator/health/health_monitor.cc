@@ -464,6 +464,9 @@ const NodeState* HealthMonitor::find_slow_member(const Fleet& fleet, Tick now) c
     return entry.second.critical && entry.second.condition.node != slow->condition.node;
   });
   const bool is_slow = slow->condition.reason == Reason::MemberSlow;
+  // A client that keeps locking tables would only move on to the next member.
+  const auto suspect = stalls_.recent_suspect(kSuspectLifetime, now);
+  if (is_slow && suspect && suspect->is_client_lock) return nullptr;
   const bool is_lasting = now - slow->since >= (is_slow ? kSlowEjectionDelay : kFlapEjectionDelay);
   return others_fail || !is_lasting ? nullptr : fleet.find(slow->condition.node);
 }

@@ -1296,6 +1296,23 @@ TEST_F(NextRunTest, AnEarlierAgeDoesNotEjectAMemberSooner) {
   EXPECT_NE(monitor.find_slow_member(fleet, now.tick), nullptr);
 }
 
+TEST_F(NextRunTest, AMemberThatIsSlowBecauseOfAClientsLocksIsNotEjected) {
+  for (const int number : {1, 2}) health(number).workload = protocol::Workload{};
+  protocol::Workload& workload = *health(2).workload;
+  workload.recent.period = workload.flow_control.requesting = seconds(10);
+  workload.recent.paused = workload.flow_control.paused = workload.flow_control.caused = seconds(9);
+  advance(minutes(1));
+  ASSERT_NE(monitor.find_slow_member(fleet, now.tick), nullptr);
+  health(1).stall.commits_blocked = seconds(2);
+  health(2).stall = {
+      .commits_blocked = seconds(2),
+      .requests_pause = true,
+      .blocker = protocol::Blocker{
+          .kind = protocol::BlockerKind::Lock, .thread = {13, "dump"}, .table = "shop.t"}};
+  advance(seconds(2));
+  EXPECT_EQ(monitor.find_slow_member(fleet, now.tick), nullptr);
+}
+
 TEST_F(NextRunTest, CheckpointsAreRareAndNeedNoNewCopyForAStandby) {
   // Without a writer, there would be an incident to save.
   for (int number = 1; number <= 3; ++number) {
