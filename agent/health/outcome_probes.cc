@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/clients/database.h"
 #include "agent/clients/probe_container.h"
 #include "agent/health/sessions_probe.h"
 #include "agent/workload/redact.h"
@@ -42,7 +43,8 @@ constexpr const char* kOrdinaryErrors =
     "1305,1317,1644";                      // A savepoint is gone; KILL QUERY; SIGNAL.
 
 /// Returns the number of recent statements, how many of them have failed, and the latest failure.
-/// Skep's own sessions have no default database. The timers count picoseconds.
+/// Skep's own sessions have no default database. Any other without one counts while it is
+/// connected over TCP. The timers count picoseconds.
 ///
 /// An error that is in neither list counts if the statement is known to be valid: it has often
 /// succeeded, or it has been prepared. A stored program may handle the errors of its own
@@ -56,7 +58,9 @@ WITH recent AS (
           SELECT DIGEST FROM performance_schema.events_statements_summary_by_digest
           WHERE DIGEST IS NOT NULL AND COUNT_STAR >= SUM_ERRORS + 10)) AS failed
   FROM performance_schema.events_statements_history_long
-  WHERE CURRENT_SCHEMA IS NOT NULL AND TIMER_END + {period_ms} * 1e9 >
+  WHERE (CURRENT_SCHEMA IS NOT NULL OR THREAD_ID IN (SELECT THREAD_ID FROM performance_schema.threads
+      WHERE PROCESSLIST_HOST <> 'localhost' AND PROCESSLIST_USER NOT RLIKE '{own_users}'))
+    AND TIMER_END + {period_ms} * 1e9 >
     (SELECT MAX(TIMER_END) FROM performance_schema.events_statements_history_long))
 SELECT COUNT(*) OVER (), SUM(failed) OVER (), MYSQL_ERRNO, message, SQL_TEXT
 FROM recent ORDER BY failed DESC, TIMER_END DESC LIMIT 1)";
@@ -132,7 +136,8 @@ bool ServerErrorProbe::enabled(const HealthState& state) const {
 Effect ServerErrorProbe::request(const HealthState& state) const {
   const std::string query = fmt::format(
       fmt::runtime(kServerErrorQuery), fmt::arg("errors", kServerErrors),
-      fmt::arg("ordinary", kOrdinaryErrors), fmt::arg("period_ms", kErrorProbeInterval.count()));
+      fmt::arg("ordinary", kOrdinaryErrors), fmt::arg("own_users", database::kOwnUsersPattern),
+      fmt::arg("period_ms", kErrorProbeInterval.count()));
   return RunSql{.socket = state.socket,
                 .statements = {kProcessListSession, query},
                 .timeout = kErrorProbeTimeout};
