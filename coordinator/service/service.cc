@@ -67,6 +67,18 @@ ActiveCondition port_warning(const std::string& subject, const std::string& erro
                       .fix = {"sudo ss -ltnp  # find the program that has the port"}}};
 }
 
+constexpr Duration kConsoleExpiryNotice = std::chrono::days(14);
+
+ActiveCondition console_expiry_warning(Utc expiry) {
+  return {.severity = Severity::Warning,
+          .reason = Reason::CertificateExpiring,
+          .subject = "console",
+          .message = "the console's certificate is valid only until " + format_rfc3339(expiry),
+          .explanation = {
+              .cause = "Browsers will refuse it. The database is not affected.",
+              .fix = {"Renew the files of console.certificate and console.key.", "sudo skep up"}}};
+}
+
 bool has_exited(int pid) {
   return pid > 0 && ::kill(pid, 0) != 0 && errno == ESRCH;
 }
@@ -262,11 +274,14 @@ void Service::retry_ports(Tick now) {
 }
 
 /// Returns nullopt if the service has nothing to add.
-std::optional<View> Service::with_port_warnings(const View& view) const {
+std::optional<View> Service::with_own_warnings(const View& view) const {
   std::vector<ActiveCondition> conditions;
   if (!metrics_error_.empty()) conditions.push_back(port_warning("metrics", metrics_error_));
   if (!console_.listen_error().empty())
     conditions.push_back(port_warning("console", console_.listen_error()));
+  const auto expiry = console_.certificate_expiry();
+  if (expiry && *expiry - SystemClock().now().utc < kConsoleExpiryNotice)
+    conditions.push_back(console_expiry_warning(*expiry));
   if (conditions.empty()) return std::nullopt;
   std::ranges::copy(view.verdict.conditions, std::back_inserter(conditions));
   View amended = view;
@@ -383,7 +398,7 @@ Result<View> Service::run_once(const ClusterContext& context, const Request& req
   was_serving_ = false;
   following_ = false;
   const auto on_view = [&](const View& observed) {
-    const std::optional<View> amended = with_port_warnings(observed);
+    const std::optional<View> amended = with_own_warnings(observed);
     if (amended) lock_.publish(*amended);
     const View& view = amended ? *amended : observed;
     // A new run reports all nodes as lost until they connect.

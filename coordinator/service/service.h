@@ -57,7 +57,7 @@ class Service {
   void configure_outputs(const WatchConfig& config);
   void listen_for_metrics();
   void retry_ports(Tick now);
-  std::optional<View> with_port_warnings(const View& view) const;
+  std::optional<View> with_own_warnings(const View& view) const;
   bool is_watch_failing() const;
   bool is_disrupting() const;
   void update_alerts();

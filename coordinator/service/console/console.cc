@@ -5,6 +5,7 @@
 
 #include "common/log.h"
 #include "common/reasons/health.h"
+#include "common/x509.h"
 #include "coordinator/api/console/console_server.h"
 #include "coordinator/api/console/token.h"
 #include "coordinator/embedded/cluster_reader.h"
@@ -30,6 +31,8 @@ Result<void> Console::listen(const Binding& binding) {
   if (!listener) return std::move(listener).error();
   listener_ = std::move(*listener);
   binding_ = binding;
+  const auto chain = x509::describe(binding.certificate.reveal());
+  certificate_expiry_ = chain ? std::optional(chain->front().not_after) : std::nullopt;
   log::info("console_started", {{"url", console_url(listener_->endpoint(), binding.certificate)},
                                 {"hint", "`skep ui` prints the link with the token"}});
   return {};
@@ -50,6 +53,10 @@ void Console::configure(const ConsoleConfig& config) {
   listen_error_ = off_reason_.message;
   if (listen_error_ != earlier_error)
     log::error("console_listen_failed", {{"error", listen_error_}});
+}
+
+std::optional<Utc> Console::certificate_expiry() const {
+  return listener_ ? certificate_expiry_ : std::nullopt;
 }
 
 Result<Secret> Console::link() const {

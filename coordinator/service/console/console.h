@@ -37,6 +37,9 @@ class Console {
   /// Returns why the last configure() has failed, or "".
   const std::string& listen_error() const { return listen_error_; }
 
+  /// Returns nullopt unless the console is listening with TLS.
+  std::optional<Utc> certificate_expiry() const;
+
   /// Returns the URL with the token, or why the console is off.
   Result<Secret> link() const;
 
@@ -54,6 +57,7 @@ class Console {
   BackupLister backups_;
   std::optional<std::int64_t> last_event_;  // Its number, or 0 if the log was empty.
   Binding binding_;
+  std::optional<Utc> certificate_expiry_;
   Error off_reason_;
   std::string listen_error_;
   std::unique_ptr<HttpListener> listener_;  // Last, because its threads read the feed.
