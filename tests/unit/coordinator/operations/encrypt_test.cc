@@ -60,11 +60,11 @@ TEST_F(EncryptTest, RefusesDataThatWasSetAsideEvenAfterThePlan) {
 }
 
 TEST_F(EncryptTest, RefusesAMemberWhoseSchemasHaveComeToDiffer) {
+  for (const int number : {1, 2, 3})
+    harness.agent(number).catalog.schemas = {.checksum = 1, .valid = {{1, 9}}};
   scale_to(3);
-  const ConditionAge differs{.node = node(2), .reason = Reason::SchemasDiffer};
-  at_step(StepKind::TryEncryption, [&] {
-    EXPECT_TRUE(harness.ledger().put({{fact::kConditionAges, std::vector{differs}}}));
-  });
+  harness.agent(2).catalog.schemas = {2, {{"table shop.own", 2}}, {{1, 9}}};
+  harness.run(WatchRequest{}, std::chrono::minutes(3));
   EXPECT_EQ(reason_of(operate(EncryptParams{{node(2)}})), Reason::SchemasDiffer);
   expect_nothing_wiped();
 }
