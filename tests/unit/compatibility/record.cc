@@ -137,6 +137,7 @@ std::string sample_snapshot_tags() {
   for_each_alternative(backup::Record{}, [&](auto record) {
     record = example(record);
     if constexpr (requires { record.stream; }) record.stream.id.value.assign(64, 'a');
+    if constexpr (requires { record.damaged; }) record.damaged.front().value.assign(64, 'a');
     if constexpr (requires { record.position; }) record.position.uuid = kExampleUuid;
     if constexpr (requires { record.timeline; }) record.timeline = kExampleUuid;
     if constexpr (requires { record.message; }) record.message = "50%,escaped";
