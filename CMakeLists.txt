@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(skep VERSION 1.1.0 LANGUAGES CXX)
+project(skep VERSION 1.2.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
