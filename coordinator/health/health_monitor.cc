@@ -129,6 +129,33 @@ Severity severity_after(const Condition& condition, Duration duration) {
   return Severity::Info;
 }
 
+/// Neither a pause nor an operation excuses a node from these.
+void check_in_any_state(const PolicyInput& input, const NodeState& node, Conditions& conditions) {
+  check_set_aside_data(input.fleet, node, conditions);
+  check_data_report(node, input.state, conditions);
+  check_corruption(input, node, conditions);
+  check_certificate_expiry(input, node, conditions);
+  check_local_waits(node, conditions);
+  check_client_outcomes(node, conditions);
+  check_flapping(input, node, conditions);
+  check_slow_member(input, node, conditions);
+  check_distant_member(input, node, conditions);
+  check_clock(input, node, conditions);
+  check_server_release(node, input.now.utc, conditions);
+}
+
+/// Finds what the operator has to decide, finish or renew.
+void check_administration(const PolicyInput& input, const Keyring& keyring,
+                          Conditions& conditions) {
+  check_outage(input, conditions);
+  check_supplied_certificate(input, conditions);
+  check_authorities(input, keyring, conditions);
+  check_operation(input, conditions);
+  check_rotations(input.state, conditions);
+  check_zones(input, conditions);
+  check_standby(input.state, conditions);
+}
+
 }  // namespace
 
 HealthMonitor::HealthMonitor(const Facts& facts, Now start)
@@ -181,17 +208,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     conditions.set_node(node.name);
     const Trend& trend = trends_[node.name];
     if (torn_down || input.state.has(fact::kHasLeft.of(node.name))) continue;
-    check_set_aside_data(input.fleet, node, conditions);
-    check_data_report(node, input.state, conditions);
-    check_corruption(input, node, conditions);
-    check_certificate_expiry(input, node, conditions);
-    check_local_waits(node, conditions);
-    check_client_outcomes(node, conditions);
-    check_flapping(input, node, conditions);
-    check_slow_member(input, node, conditions);
-    check_distant_member(input, node, conditions);
-    check_clock(input, node, conditions);
-    check_server_release(node, input.now.utc, conditions);
+    check_in_any_state(input, node, conditions);
     if (is_paused(input.state, node.name)) {
       conditions.add(Reason::NodePaused, "paused " + describe_pause(input.state, node.name));
       continue;
@@ -232,13 +249,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input, const K
     check_source_differences(input, conditions);
     check_import(input, conditions);
     check_site(input, expected.paused, conditions);
-    check_outage(input, conditions);
-    check_supplied_certificate(input, conditions);
-    check_authorities(input, keyring, conditions);
-    check_operation(input, conditions);
-    check_rotations(input.state, conditions);
-    check_zones(input, conditions);
-    check_standby(input.state, conditions);
+    check_administration(input, keyring, conditions);
   }
   check_replacements(input, conditions);
   std::vector<Condition> newly_critical = track(input, conditions.take());

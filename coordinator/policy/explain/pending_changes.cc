@@ -19,13 +19,13 @@
 namespace skep::coordinator {
 namespace {
 
-// What the agents have done since a release. New settings are in config/settings.
-constexpr std::array kAgentBehaviorsOf1_1{
+// What the agents have done since 1.1, and since 1.2. New settings are in config/settings.
+constexpr std::array kBehaviorsSinceV11{
     "keep unarchived binlogs beyond backup.binlog.max_local_size",
     "keep MariaDB's temporary files on the data volume, from its next start",
     "raise the limits on open files and connections",
     "make the host wait for MariaDB when it shuts down"};
-constexpr std::array kAgentBehaviorsOf1_2{
+constexpr std::array kBehaviorsSinceV12{
     "restart the proxies one at a time, so that they notice dead clients",
     "set net.ipv4.tcp_retries2 to 6 for the whole host",
     "restart a member whose appliers are deadlocked, or whose state transfer has stalled"};
@@ -166,9 +166,9 @@ void add_agent_upgrades(const std::string& version, View& view) {
         view.plan.back().disruptive = true;
         view.plan.back().consequence = "another rolling restart of MariaDB";
       }
-      std::ranges::for_each(kAgentBehaviorsOf1_1, add);
+      std::ranges::for_each(kBehaviorsSinceV11, add);
     }
-    if (is_1_0 || from.starts_with("1.1.")) std::ranges::for_each(kAgentBehaviorsOf1_2, add);
+    if (is_1_0 || from.starts_with("1.1.")) std::ranges::for_each(kBehaviorsSinceV12, add);
   }
 }
 
