@@ -115,6 +115,8 @@ const char* reported_name(ProbeId probe, const HealthState& state) {
       return "sentinel";
     case ProbeId::Sessions:
       return "sessions";
+    case ProbeId::ServerErrors:
+      return "client errors";
     case ProbeId::SetAside:
       return "set-aside data";
     default:

@@ -146,7 +146,8 @@ Effect ServerErrorProbe::request(const HealthState& state) const {
 Duration ServerErrorProbe::on_result(const EffectResult& result, HealthState& state,
                                      Tick now) const {
   const auto rows = as<Rows>(result);
-  const bool has_row = rows && rows->rows.size() == 1 && rows->rows[0].size() == 5;
+  if (!rows) return kErrorProbeInterval;
+  const bool has_row = rows->rows.size() == 1 && rows->rows[0].size() == 5;
   const auto number = [&](std::size_t column) -> std::uint64_t {
     return has_row ? parse_integer<std::uint32_t>(rows->rows[0][column]).value_or(0) : 0;
   };

@@ -129,6 +129,9 @@ TEST(ServerErrorProbeTest, RecordsFailuresOfAtLeastOneStatementInAHundred) {
   EXPECT_THAT(outcomes.server_errors, ElementsAre(Episode{0s, 8s}));
   EXPECT_EQ(outcomes.last_error, (protocol::ServerError{1114, "The table 't' is full", "DO f(?)"}));
 
+  ServerErrorProbe().on_result(Error{Code::TimedOut, "timed out"}, state, now += 4s);
+  EXPECT_EQ(see_failures("500").server_errors.size(), 1U) << "a failed probe ends no episode";
+
   ServerErrorProbe().on_result(EffectResult(Rows{}), state, now += 4s);
   EXPECT_EQ(see_failures("500").server_errors.size(), 2U);
   EXPECT_EQ(report_outcomes(state, now + 11min), protocol::Outcomes{});
