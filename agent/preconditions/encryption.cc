@@ -8,11 +8,12 @@
 namespace skep::agent::preconditions {
 namespace {
 
-enum KeyProbe : std::size_t { KeyFilesAt, FirstBindingAt };
+enum KeyProbe : std::size_t { KeyFilesAt, FirstKeyAt };
 
 struct KeyStatus {
   bool can_unlock = false;
   std::vector<std::string> failed_servers{};  // With the reason for each.
+  std::vector<std::string> damaged_files{};   // Likewise.
 };
 
 /// Judges the keys that the disk has, whatever the spec says. It stays bound to its old servers
@@ -20,22 +21,24 @@ struct KeyStatus {
 Result<KeyStatus> read_key_status(const Node& node, Results results) {
   ASSIGN_OR_RETURN(const auto files, as<DirectoryListing>(results[KeyFilesAt]));
   KeyStatus status;
-  std::size_t next = FirstBindingAt;
+  std::size_t next = FirstKeyAt;
   for (const DiskKey& key : node.claim->keys) {
-    bool works = key.kind == DiskKey::Kind::File && files.names &&
-                 contains(*files.names, std::to_string(key.slot));
-    if (key.kind == DiskKey::Kind::Tang) {
-      const auto answer = as<ToolResult>(results[next++]);
-      works = answer && answer->status == 0;
-      if (!works)
-        status.failed_servers.push_back(
-            key.url + ": " + (answer ? first_line(answer->err) : answer.error().message));
+    if (!key.unlocks()) continue;
+    const auto answer = as<ToolResult>(results[next++]);
+    const std::string error = answer ? first_line(answer->err) : answer.error().message;
+    if (answer && answer->status == 0) {
+      status.can_unlock = true;
+    } else if (key.kind == DiskKey::Kind::Tang) {
+      status.failed_servers.push_back(key.url + ": " + error);
+    } else if (files.names && contains(*files.names, std::to_string(key.slot))) {
+      status.damaged_files.push_back(luks::key_path(key.slot) + ": " + error);
     }
-    status.can_unlock = status.can_unlock || works;
   }
   return status;
 }
 
+constexpr const char* kWouldStayLocked =
+    "The node keeps serving, but would stay locked after a reboot or a power cut.";
 constexpr const char* kBindAgain = "skep rotate disk-keys  # if a server is up, but has lost a key";
 
 }  // namespace
@@ -44,8 +47,7 @@ Probes probe_disk_keys(const Node& node) {
   if (node.claim == nullptr || node.claim->keys.empty()) return {};
   Probes probes{ListDirectory{luks::kKeyDirectory}};
   for (const DiskKey& key : node.claim->keys) {
-    if (key.kind == DiskKey::Kind::Tang)
-      probes.emplace_back(luks::probe_unlocking(*node.claim, key));
+    if (key.unlocks()) probes.emplace_back(luks::probe_unlocking(*node.claim, key));
   }
   return probes;
 }
@@ -53,10 +55,15 @@ Probes probe_disk_keys(const Node& node) {
 Finding check_disk_keys(const Node& node, Results results) {
   ASSIGN_OR_RETURN(const auto status, read_key_status(node, results));
   if (status.can_unlock) return std::nullopt;
+  if (!status.damaged_files.empty()) {
+    return Problem{.message = "the key file does not unlock the data disk",
+                   .explanation = {.cause = kWouldStayLocked,
+                                   .evidence = status.damaged_files,
+                                   .fix = {"skep rotate disk-keys"}}};
+  }
   return Problem{
       .message = "no key is available with which to unlock the data disk",
-      .explanation = {.cause = "The node keeps serving, but would stay locked after a "
-                               "reboot or a power cut.",
+      .explanation = {.cause = kWouldStayLocked,
                       .evidence = status.failed_servers,
                       .fix = {"Start a Tang server, if the disk is bound to any.", kBindAgain,
                               "skep up  # replaces a key file that is lost"}}};

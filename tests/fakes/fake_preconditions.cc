@@ -19,7 +19,7 @@ std::optional<agent::ToolResult> answer_precondition(const agent::RunTool& tool)
     return ToolResult{.out = "500000 4096 0 0 " + argv[3] + "\n"};
   const bool finds = argv[0] == "find" && (argv.back() == "-writable" || contains(argv, "-printf"));
   const bool dials = argv.back().ends_with(":4567");
-  if (finds || dials) return ToolResult{};
+  if (finds || dials || contains(argv, "try-key-file")) return ToolResult{};
   return std::nullopt;
 }
 

@@ -92,15 +92,18 @@ RunTool probe_server(const std::string& url, const std::string& thumbprint) {
 }
 
 RunTool probe_unlocking(const Claim& claim, const DiskKey& key) {
+  const std::string device = "/dev/disk/by-uuid/" + planned_uuid(claim);
+  const std::string slot = std::to_string(key.slot);
+  if (key.kind == DiskKey::Kind::File) {
+    // SELinux does not let cryptsetup read the file itself.
+    constexpr const char* kTryFile =
+        R"(cat "$1" | cryptsetup open --test-passphrase --key-slot "$2" "$3")";
+    return {.argv = {"sh", "-c", kTryFile, "try-key-file", key_path(key.slot), slot, device}};
+  }
   // curl gives up on a dead server much sooner than Clevis.
   constexpr const char* kScript = R"(device=$1 slot=$2; shift 2
 "$@" && clevis luks pass -d "$device" -s "$slot" > /dev/null)";
-  std::vector<std::string> argv{"sh",
-                                "-c",
-                                kScript,
-                                "try-unlock",
-                                "/dev/disk/by-uuid/" + planned_uuid(claim),
-                                std::to_string(key.slot)};
+  std::vector<std::string> argv{"sh", "-c", kScript, "try-unlock", device, slot};
   std::ranges::move(probe_server(key.url, key.thumbprint).argv, std::back_inserter(argv));
   return with_clevis(std::move(argv));
 }

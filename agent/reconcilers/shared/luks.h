@@ -40,7 +40,7 @@ std::string tang_pin(const std::string& url, const std::string& thumbprint);
 RunTool probe_binding(const std::string& url, const std::string& thumbprint);
 /// Returns a probe that asks the server for the key. It is cheaper, and needs only curl.
 RunTool probe_server(const std::string& url, const std::string& thumbprint);
-/// Returns a probe that recovers the passphrase of `key`, a binding, as at boot, and discards it. A
+/// Returns a probe that tries `key`, a file or a binding, as at boot, without opening the disk. A
 /// server can still offer its signing key after it has lost the one that the binding needs.
 RunTool probe_unlocking(const Claim& claim, const DiskKey& key);
 

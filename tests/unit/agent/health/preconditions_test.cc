@@ -161,6 +161,15 @@ TEST_F(PreconditionsTest, AServerThatAnswersMustAlsoUnlockTheDisk) {
   EXPECT_THAT(run(2min), ElementsAre(Reason::DiskCannotUnlock));
 }
 
+TEST_F(PreconditionsTest, AKeyFileThatExistsMustAlsoUnlockTheDisk) {
+  const Claim claim{.encrypted = true, .keys = {{9, DiskKey::Kind::File}}};
+  answers["disk-claim"] = FileContents{encode_claim(claim)};
+  answers["ls /var/lib/skep/disk-keys"] = DirectoryListing{std::vector<std::string>{"9"}};
+  EXPECT_THAT(run(2min), IsEmpty());
+  answers["try-key-file"] = ToolResult{.status = 2, .err = "No key available"};
+  EXPECT_THAT(run(2min), ElementsAre(Reason::DiskCannotUnlock));
+}
+
 TEST_F(PreconditionsTest, ReportsEachProblemInTimeAndRepairsWhatItOwns) {
   using namespace Reason;
   const std::tuple<ReasonCode, std::string, EffectResult, std::string> cases[]{
