@@ -116,6 +116,13 @@ constexpr std::string_view kSequences = R"sql(
 SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) AS name
 FROM information_schema.TABLES WHERE TABLE_SCHEMA {0} AND TABLE_TYPE = 'SEQUENCE')sql";
 
+// Bit 33 is READ_ONLY ADMIN. A function cannot commit, so its definer's privileges do not count.
+constexpr std::string_view kPrivilegedProcedures = R"sql(
+SELECT CONCAT(db, '.', name) AS name
+FROM mysql.proc JOIN mysql.global_priv ON definer IN (User, CONCAT(User, '@', Host))
+WHERE db {0} AND type IN ('PROCEDURE', 'PACKAGE BODY') AND security_type = 'DEFINER'
+  AND CAST(JSON_VALUE(Priv, '$.access') AS UNSIGNED) & (1 << 33))sql";
+
 // COLUMN_KEY also marks a unique key that InnoDB uses as the primary key.
 constexpr std::string_view kWithoutPrimaryKey = R"sql(
 SELECT BINARY CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) AS name FROM information_schema.TABLES
@@ -148,11 +155,11 @@ RunSql objects_query(const std::string& objects, const char* grant) {
   return digest_query(fmt::format(kObjectsAndDatabases, objects), kScanTimeout, {grant});
 }
 
-RunSql names_query(const std::string& names) {
+RunSql names_query(const std::string& names, Grants grants = {kDescribeTables}) {
   return in_session({fmt::format("SELECT name, COUNT(*) OVER () FROM ({}) AS items"
                                  " ORDER BY 1 LIMIT {}",
                                  names, kMaxTableNames)},
-                    kScanTimeout, {kDescribeTables});
+                    kScanTimeout, std::move(grants));
 }
 
 std::optional<Rows> rows_with_columns(const EffectResult& result, std::size_t columns) {
@@ -227,6 +234,10 @@ RunSql without_primary_key_query() {
 
 RunSql sequences_query() {
   return names_query(fmt::format(kSequences, kIsUserSchema));
+}
+
+RunSql privileged_procedures_query() {
+  return names_query(fmt::format(kPrivilegedProcedures, kIsUserSchema), {});
 }
 
 std::optional<protocol::TableList> read_tables(const EffectResult& result) {

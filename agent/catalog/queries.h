@@ -41,6 +41,8 @@ std::optional<protocol::CatalogDigest> read_digest(std::span<const EffectResult>
 RunSql not_innodb_query();
 RunSql without_primary_key_query();
 RunSql sequences_query();
+/// Lists the procedures and packages that run as an account which `read_only` does not stop.
+RunSql privileged_procedures_query();
 std::optional<protocol::TableList> read_tables(const EffectResult& result);
 
 }  // namespace skep::agent::catalog

@@ -54,7 +54,10 @@ std::vector<Effect> Scanner::next(Tick now) {
   if (run_.scanning) {
     std::vector<Effect> queries{marker_query(), tables_query(), programs_query(),
                                 not_innodb_query(), without_primary_key_query()};
-    if (lists_sequences_) queries.emplace_back(sequences_query());
+    if (is_paired_) {
+      queries.emplace_back(sequences_query());
+      queries.emplace_back(privileged_procedures_query());
+    }
     queries.emplace_back(marker_query());
     return queries;
   }
@@ -118,7 +121,10 @@ void Scanner::on_scan(const Marker& before, std::span<const EffectResult> result
   run_.rest.series = after.series;
   run_.rest.server_version = after.version;
   run_.rest.not_innodb = *std::move(not_innodb);
-  if (results.size() > 4) run_.sequences = read_tables(results[4]).value_or(run_.sequences);
+  if (results.size() > 4) {
+    run_.sequences = read_tables(results[4]).value_or(run_.sequences);
+    run_.procedures = read_tables(results[5]).value_or(run_.procedures);
+  }
   // A table that is dropped during the query seems to have no key.
   if (quiet) run_.rest.without_primary_key = *std::move(without_primary_key);
   run_.current_at = run_.requested_at;

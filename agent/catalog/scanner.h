@@ -16,8 +16,8 @@ class Scanner {
  public:
   /// The scanner works while the member is `serving`, and forgets all once it is not `running`.
   void set_member(bool running, bool serving);
-  /// Later scans also list the sequences, which matter only to a paired cluster.
-  void set_lists_sequences(bool lists) { lists_sequences_ = lists; }
+  /// Only the scans of a paired cluster list its sequences and its privileged procedures.
+  void set_paired(bool is_paired) { is_paired_ = is_paired; }
   /// Checks for changes as soon as possible.
   void probe_now() { poll_due_ = Tick{}; }
 
@@ -33,6 +33,8 @@ class Scanner {
   std::optional<routing::CatalogRecord> checksums() const;
   /// Returns the names of the first few sequences that the last scan has listed.
   const std::vector<std::string>& sequences() const { return run_.sequences.names; }
+  /// The same for privileged_procedures_query().
+  const std::vector<std::string>& privileged_procedures() const { return run_.procedures.names; }
   /// Returns the failure of a query, unless the catalog has been current since.
   std::optional<protocol::FailingProbe> failure(Tick now) const;
   /// Returns whether the last scan found more objects than a digest can name.
@@ -59,6 +61,7 @@ class Scanner {
     Tracked schemas;
     protocol::Catalog rest;  // Without those two.
     protocol::TableList sequences;
+    protocol::TableList procedures;
     std::optional<Tick> current_at;
     std::optional<Tick> failing_since;
     std::string error;                 // Of the latest query that failed.
@@ -72,7 +75,7 @@ class Scanner {
   void on_scan(const Marker& before, std::span<const EffectResult> results, const Marker& after);
 
   bool serving_ = false;
-  bool lists_sequences_ = false;
+  bool is_paired_ = false;
   bool in_flight_ = false;
   Tick poll_due_{};
   Run run_;

@@ -180,6 +180,7 @@ void Core::State::send_health(Now now) {
   if (site) {
     digest.site.emplace(site->role, site->writable);
     site->sequences = catalog_scanner.sequences();
+    site->privileged_procedures = catalog_scanner.privileged_procedures();
   }
   if (now.tick < health_due && !retry_due && last_digest && digest.is_equivalent(*last_digest))
     return;

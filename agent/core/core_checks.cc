@@ -41,7 +41,7 @@ void Core::State::run_checks(Tick now) {
   }
   loop.set_docker_restart(precondition_monitor.docker_restart(), now);
 
-  catalog_scanner.set_lists_sequences(spec->is_paired());
+  catalog_scanner.set_paired(spec->is_paired());
   catalog_scanner.set_member(monitor.member_running(),
                              monitor.good_samples() > 0 && !spec->is_arbitrator());
   if (const auto due = catalog_scanner.due(); due && *due <= now)

@@ -85,6 +85,7 @@ REASON(SiteRoleUnsettled)  // The role of a paired cluster is unknown, or is cha
 REASON(MemberLeftOpen)  // The member accepts writes, although its site is closed.
 REASON(MemberLeftClosed)  // The member refuses writes, although its site is the primary.
 REASON(SequencesOnPrimary)  // A paired primary has sequences, which a promotion would repeat.
+REASON(PrivilegedProcedures)  // A paired primary has procedures that can write on a closed site.
 REASON(ReplicaLagging)  // This replica is further behind than its delay explains.
 REASON(ReplicaNotFollowing)  // No member of this replica follows its source.
 REASON(ReplicaSourceUnreachable)  // This replica cannot connect to its source.

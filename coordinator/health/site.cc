@@ -90,10 +90,26 @@ void check_sequences_on_primary(const SiteView& site, Conditions& conditions) {
       .fix = {"Use AUTO_INCREMENT columns instead, and drop the sequences."}};
 }
 
+void check_privileged_procedures(const SiteView& site, Conditions& conditions) {
+  const std::vector<std::string>& names = site.status.privileged_procedures;
+  if (names.empty()) return;
+  conditions
+      .add(Reason::PrivilegedProcedures,
+           "these procedures can write on a replica: " + join(names, ", "))
+      .explanation = {
+      .cause =
+          "They run as an administrator, whom read_only does not stop. A client of a replica "
+          "or a former primary could commit rows that no other site gets, so a switch is "
+          "refused.",
+      .fix = {"Create them again with the application's account as their DEFINER, or:",
+              "skep sql -e 'ALTER PROCEDURE DATABASE.NAME SQL SECURITY INVOKER'"}};
+}
+
 void check_site_role(const PolicyInput& input, const SiteView& site, Conditions& conditions) {
   switch (site.status.role) {
     case SiteRole::Primary:
       check_sequences_on_primary(site, conditions);
+      check_privileged_procedures(site, conditions);
       return check_paired_replicas(site, data_series(input), conditions);
     case SiteRole::Replica:
       check_own_replication(site, data_series(input), conditions);

@@ -75,6 +75,10 @@ Result<SiteStatus> check_site_switch(const PolicyInput& input, const SiteSwitchP
   if (!obstacle.empty()) obstacles.push_back(partner.name + " " + obstacle);
   if (!status.sequences.empty())
     obstacles.push_back("these sequences would repeat values: " + join(status.sequences, ", "));
+  if (!status.privileged_procedures.empty()) {
+    obstacles.push_back("these procedures could still write here: " +
+                        join(status.privileged_procedures, ", "));
+  }
   if (obstacles.empty()) return status;
   return refusal(Reason::SiteSwitchRefused,
                  partner.name + " cannot take over now. Nothing was changed",

@@ -104,6 +104,8 @@ struct SiteStatus {
 
   std::vector<ReplicaReport> replicas{};  // One for each paired site other than its source.
   std::vector<std::string> sequences{};   // A few of the site's, as DATABASE.NAME.
+  /// The same for the procedures whose definer may write on a closed member.
+  std::vector<std::string> privileged_procedures{};
   bool operator==(const SiteStatus&) const = default;
 };
 
@@ -123,6 +125,7 @@ void fields(Is<SiteStatus> auto& m, auto&& f) {
   f("error", m.error);
   f("replicas", m.replicas);
   f("sequences", m.sequences);
+  f("privileged_procedures", m.privileged_procedures);
 }
 
 }  // namespace skep::protocol

@@ -228,6 +228,7 @@ const std::vector<ConditionRule>& condition_table() {
     {MemberLeftClosed,            Usual,  30s,     never,   "replicas"},
     {MemberLeftClosed,            Severe, never,   15s},    // It is the writer.
     {SequencesOnPrimary,          Usual,  0s,      never,   "replicas", OwnAlert | NeverPlanned},
+    {PrivilegedProcedures,        Usual,  0s,      never,   "replicas", NeverPlanned},
 
     // This cluster as a replica (replicas.cc). Mild and Severe depend on its lag.
     {ReplicaLagging,              Usual,  0s,      never,   "replicas", OwnAlert},

@@ -228,6 +228,12 @@ TEST_F(SiteHealthTest, ASequenceOnThePrimaryIsAWarning) {
   EXPECT_THAT(last, HasSubstr("shop.ids"));
 }
 
+TEST_F(SiteHealthTest, AProcedureThatCanWriteOnAReplicaIsAWarning) {
+  report_of(1).privileged_procedures.emplace_back("shop.book");
+  EXPECT_EQ(findings(), ":PrivilegedProcedures=warning");
+  EXPECT_THAT(last, HasSubstr("shop.book"));
+}
+
 TEST_F(SiteHealthTest, NobodyIsAdvisedToOpenAMemberOfAReplica) {
   follow({.state = FollowState::Following});
   health_of(1).routing.members[0].usability = protocol::Usability::ReadOnly;

@@ -138,6 +138,7 @@ TEST_F(SiteOperationTest, ASwitchIsRefusedUnlessBothSitesAreReady) {
       [](auto& report) { report.series = "10.6"; },
       [](auto& report) { report.series = "11.8"; },  // The operator was not told of an upgrade.
       [&](auto&) { site().sequences = {"shop.numbers"}; },
+      [&](auto&) { site().privileged_procedures = {"shop.book"}; },
       [&](auto&) { harness.power_off(3); }};
   for (const auto& fault : faults) {
     site() = ready;
