@@ -101,8 +101,8 @@ void check_privileged_procedures(const SiteView& site, Conditions& conditions) {
           "They run as an administrator, whom read_only does not stop. A client of a replica "
           "or a former primary could commit rows that no other site gets, so a switch is "
           "refused.",
-      .fix = {"Create them again with the application's account as their DEFINER, or:",
-              "skep sql -e 'ALTER PROCEDURE DATABASE.NAME SQL SECURITY INVOKER'"}};
+      .fix = {"Use CREATE OR REPLACE PROCEDURE, with the application's account as the DEFINER.",
+              "Do not use ALTER PROCEDURE, which changes only one member."}};
 }
 
 void check_site_role(const PolicyInput& input, const SiteView& site, Conditions& conditions) {
