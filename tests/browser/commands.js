@@ -7,7 +7,8 @@ export const VIEWPORTS = {
 const MAX_TAB_STOPS = 60;
 
 export async function open(page, url) {
-  await page.goto("about:blank");
+  // A change of the fragment alone would not load the page again.
+  if (page.url().split("#")[0] === url.split("#")[0]) await page.goto("about:blank");
   await page.goto(url);
 }
 
