@@ -65,7 +65,7 @@ std::string describe_partner_obstacle(const PolicyInput& input, const SiteSwitch
 
 /// Returns the site's status, or why a switch cannot start.
 Result<SiteStatus> check_site_switch(const PolicyInput& input, const SiteSwitchParams& params) {
-  ASSIGN_OR_RETURN(const SiteStatus status, require_site_role(input, {SiteRole::Primary}));
+  ASSIGN_OR_RETURN(SiteStatus status, require_site_role(input, {SiteRole::Primary}));
   ASSIGN_OR_RETURN(const Pairing partner, require_partner(input.state));
   std::vector<std::string> obstacles = describe_unclosable_members(input);
   const auto report =
